@@ -21,6 +21,7 @@ struct ContestSpec {
   config::Victims victims = config::default_profile().victims;
   bool needs_rack = false;  // Then the queue has quota to spare.
   int threads = 0;
+  bool displaces = false;  // It has the priority of its victims, and has lost a node.
 };
 
 /// Gangs of consecutive trays hold every node. They began at different times.
@@ -39,6 +40,7 @@ void run_preemption(benchmark::State& state, const ContestSpec& spec) {
   core::EngineOptions options;
   options.profile.victims = spec.victims;
   options.solver_threads = spec.threads;
+  if (spec.displaces) options.profile.protected_gpus = 4 * spec.pods;
   std::optional<Contest> contest;
   Timings timings(state);
   for (auto _ : state) {
@@ -49,7 +51,8 @@ void run_preemption(benchmark::State& state, const ContestSpec& spec) {
       contest.emplace(std::move(inventory), options);
       fill(*contest, spec);
     }
-    const auto preemptor = contest->gang(spec.pods, 1);
+    const auto preemptor = contest->gang(spec.pods, spec.displaces ? 0 : 1);
+    preemptor->status.lost_node = spec.displaces;
     if (spec.needs_rack) preemptor->gang.pod_sets[0].topology = {Symbol("rack"), {}, {}, {}};
     std::vector<core::Input> arrival{core::Submit{preemptor}}, repair;
     std::vector<std::shared_ptr<const core::CycleRecord>> records;
@@ -62,6 +65,7 @@ void run_preemption(benchmark::State& state, const ContestSpec& spec) {
         repair.emplace_back(core::Submit{held.workload, core::kNoGang, true});
       }
     }
+    if (spec.displaces && repair.size() == 1) state.SkipWithError("the gang displaces nobody");
     contest->run(std::move(repair));
   }
   timings.report();
@@ -118,6 +122,12 @@ void add_preemption_rows() {
         ContestSpec{.name = "20,000 pods", .pods = 20'000},
         ContestSpec{.name = "nobody", .lower = 0}, ContestSpec{.name = "in vain", .lower = 5}}) {
     add_row("BM_Preemption", spec.nodes, spec.name, spec.pods > 2000 ? 10 : 100,
+            [=](benchmark::State& state) { run_preemption(state, spec); });
+  }
+  for (ContestSpec spec : {in_rack("rack, 1 thread", 100'000, 1), ContestSpec{.name = "200 pods"},
+                           ContestSpec{.name = "2,000 pods", .pods = 2000}}) {
+    spec.displaces = true;
+    add_row("BM_Displacement", spec.nodes, spec.name, 100,
             [=](benchmark::State& state) { run_preemption(state, spec); });
   }
   add_row("BM_FairRound", 10'000, "queues", 100,

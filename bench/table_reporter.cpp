@@ -165,6 +165,12 @@ std::string TableReporter::verdict(const Row& row, std::string& text) const {
            formatted("p99 <= %.1f of", target->disturbed) + " " + digits(calm->p99));
     }
   }
+  if (target->of_preemption > 0) {
+    if (const Row* ordinary = find("BM_Preemption", row.nodes, row.state)) {
+      hold(row.p50, target->of_preemption * ordinary->p50,
+           formatted("<= %.1f of", target->of_preemption) + " " + digits(ordinary->p50));
+    }
+  }
   if (over <= 0) return "";
   return over <= 1 ? "ok" : "x" + digits(over) + " over";
 }

@@ -20,6 +20,8 @@ struct Target {
   double growth = 0;
   /// p99 is at most so many times the p99 of the same row with state `calm`.
   double disturbed = 0;
+  /// p50 is at most so many times the p50 of the row of BM_Preemption with the same state.
+  double of_preemption = 0;
 };
 
 std::optional<Target> target_of(std::string_view name, std::uint32_t nodes, std::string_view state);
