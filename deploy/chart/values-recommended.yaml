@@ -11,6 +11,8 @@ config:
   # The price: reserved nodes are idle for a while, above all if jobs declare no time limit.
   # Patience: a gang waits a while before it evicts others, so less work is lost.
   # The price: gangs of the highest priority can wait for up to two hours. To avoid that, use `backfill`.
+  # If jobs train for weeks on many racks, consider `long-jobs`, with which they get their racks back after a failure.
+  # The price: quota no longer protects a small gang from the repair of a large one.
   - profile: goodput
 
 admissionPolicies:

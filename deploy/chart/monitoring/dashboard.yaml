@@ -105,3 +105,19 @@ panels:
   - refId: A
     expr: max by (kind, queue) (tessera_queue_gpu_seconds_total{job=~"$job"}) / 3600
     legendFormat: "{{kind}} {{queue}}"
+- title: GPUs that stand still for a lost node
+  type: timeseries
+  gridPos: {x: 0, "y": 36, w: 12, h: 8}
+  datasource: *source
+  targets:
+  - refId: A
+    expr: sum by (queue) (rate(tessera_stalled_gpu_seconds_total{job=~"$job"}[5m]))
+    legendFormat: "{{queue}}"
+- title: Displaced gangs per hour
+  type: timeseries
+  gridPos: {x: 12, "y": 36, w: 12, h: 8}
+  datasource: *source
+  targets:
+  - refId: A
+    expr: sum by (queue) (increase(tessera_displaced_workloads_total{job=~"$job"}[1h]))
+    legendFormat: "{{queue}}"
