@@ -30,6 +30,7 @@ profiles:
     onFailure: Evict                # Wait | Evict
     maxWait: 10m                    # the limit of Wait; 0s means no limit
     openSlots: Move                 # Preempt | Hold | Move
+    protectedGpus: 0                # a gang of this size displaces smaller ones for a lost node; 0 means none
   preemption:                       # where the queues' policies allow it
     victims: Kueue                  # LeastAtRisk | Fewest | Kueue
     maxPatience: 0s                 # a gang waits at most this long for free room before it evicts
