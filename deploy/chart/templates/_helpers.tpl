@@ -50,7 +50,8 @@ labels: {{- include "tessera.labels" . | nindent 2 }}
 
 {{- define "tessera.mutatingPolicyApi" -}}
 {{- $api := "admissionregistration.k8s.io/v1" -}}
-{{ $api }}{{ if not (.Capabilities.APIVersions.Has (print $api "/MutatingAdmissionPolicy")) }}beta1{{ end }}
+{{- $served := .Capabilities.APIVersions.Has (print $api "/MutatingAdmissionPolicy") -}}
+{{ $api }}{{ if not (or $served (semverCompare ">=1.36.0-0" .Capabilities.KubeVersion.Version)) }}beta1{{ end }}
 {{- end }}
 
 {{- define "tessera.image" -}}
