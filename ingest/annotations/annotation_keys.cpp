@@ -103,6 +103,24 @@ void warn_job_keys(FieldReader& context, const ObjectHeader& header, reader::Val
   }
 }
 
+/// Returns the key of LeaderWorkerSet or JobSet that this one was probably meant to be, if any.
+std::string_view meant_key_of_kind(std::string_view key) {
+  using namespace annotation;
+  const auto name_of = [](std::string_view each) { return each.substr(each.find('/') + 1); };
+  const std::string_view prefix = key.substr(0, key.find('/'));
+  const bool is_of_jobset = prefix.find("jobset") != std::string_view::npos;
+  if (!is_of_jobset && prefix.find("leaderworkerset") == std::string_view::npos &&
+      !prefix.starts_with("lws."))
+    return {};
+  for (const std::string_view each :
+       {kJobSetExclusive, kLwsExclusive, kLwsSubgroupExclusive, kLwsSubgroupType}) {
+    if (is_of_jobset == (each == kJobSetExclusive) && key != each &&
+        !nearest(name_of(key), {std::string(name_of(each))}).empty())
+      return each;
+  }
+  return {};
+}
+
 /// `is`: what the keys of `map` are; `other`: the known keys that are the other thing.
 void warn_misspelt(FieldReader& context, const ObjectHeader& header, reader::Value map,
                    const std::string& path, const std::vector<std::string>& known,
@@ -114,6 +132,8 @@ void warn_misspelt(FieldReader& context, const ObjectHeader& header, reader::Val
                       "has no effect here: it is an annotation of a PodGroup");
       continue;
     }
+    if (const std::string_view meant = labels ? "" : meant_key_of_kind(key); !meant.empty())
+      context.warning(header, v, member(path, key), unknown_key(meant));
     const bool ours =
         key.starts_with("tessera.dev/") || key.starts_with(kPrefix) || key.starts_with(kKaiPrefix);
     if (!ours || is_in(key, known) || is_in(key, kConnectorKeys)) continue;

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/devices/catalog.h"
 
+#include "ingest/fields/field_text.h"
 #include "model/slots.h"
 #include "topology/nodes/device_sets.h"
+#include "topology/text/nearest.h"
 
 namespace tessera::ingest {
 namespace {
 
 /// Without its DeviceClass, a class is taken for the name of a driver.
 DeviceUse use_without_class(const ClaimObject::Request& request, const config::ResourceRules& rules,
+                            const std::vector<std::string>& classes,
                             std::vector<std::string>& ignored) {
   if (request.takes_all) {
     ignored.emplace_back("allocationMode All");
@@ -17,10 +20,34 @@ DeviceUse use_without_class(const ClaimObject::Request& request, const config::R
   if (!request.selector.empty()) ignored.emplace_back("CEL selectors");
   const topology::Amounts amounts =
       quota_of_device(rules, request.device_class, false).times(request.count);
-  if (amounts.empty())
-    ignored.push_back("device class " + request.device_class +
-                      " (resources.deviceClassMappings lacks it)");
+  const std::string& name = request.device_class;
+  if (!classes.empty() && !std::binary_search(classes.begin(), classes.end(), name)) {
+    ignored.push_back("the missing DeviceClass " + in_quotes(name) + did_you_mean(name, classes));
+  } else if (amounts.empty()) {
+    ignored.push_back("device class " + name + " (resources.deviceClassMappings lacks it)");
+  }
   return {amounts, amounts, {request.device_class}};
+}
+
+/// Lets the filter pass only nodes that also match one of the terms.
+void require_one_of(const NodeTerms& terms, topology::NodeFilter& filter) {
+  if (!filter.required) return void(filter.required = terms);
+  const auto matches_no_node = [](const topology::NodeSelectorTerm& term) {
+    return term.expressions.empty() && term.fields.empty();
+  };
+  const auto add_missing = [](const auto& rules, auto& to) {
+    for (const topology::LabelRequirement& each : rules) {
+      if (std::count(to.begin(), to.end(), each) == 0) to.push_back(each);
+    }
+  };
+  for (const topology::NodeSelectorTerm& own : NodeTerms(std::exchange(*filter.required, {}))) {
+    for (const topology::NodeSelectorTerm& other : terms) {
+      if (matches_no_node(own) || matches_no_node(other)) continue;
+      topology::NodeSelectorTerm& both = filter.required->emplace_back(own);
+      add_missing(other.expressions, both.expressions);
+      add_missing(other.fields, both.fields);
+    }
+  }
 }
 
 }  // namespace
@@ -29,12 +56,14 @@ void DeviceUse::add(const DeviceUse& other) {
   room.add(other.room);
   quota.add(other.quota);
   drivers.insert(other.drivers.begin(), other.drivers.end());
+  reaches.insert(reaches.end(), other.reaches.begin(), other.reaches.end());
 }
 
 DeviceUse DeviceCatalog::use_of(const ClaimObject::Request& request,
                                 const config::ResourceRules& rules,
                                 std::vector<std::string>& ignored) const {
-  if (!sets.contains({request.device_class, 0})) return use_without_class(request, rules, ignored);
+  if (!sets.contains({request.device_class, 0}))
+    return use_without_class(request, rules, classes, ignored);
   const bool has_own_set = sets.contains(request.set());
   const Set& of_class = sets.at({request.device_class, 0});
   const Set& own = has_own_set ? sets.at(request.set()) : of_class;
@@ -45,6 +74,11 @@ DeviceUse DeviceCatalog::use_of(const ClaimObject::Request& request,
   } else if (!own.is_exact) {
     ignored.emplace_back("a CEL term outside Tessera's subset");
   }
+  if (!own.failure.empty() || !of_class.failure.empty()) {
+    ignored.push_back("a selector that fails (" +
+                      (own.failure.empty() ? of_class.failure : own.failure) + ")");
+  }
+
   const topology::Amounts quota =
       quota_of_device(rules, request.device_class, own.has_only_gpus || of_class.has_only_gpus);
   topology::Amounts room = quota;
@@ -61,6 +95,21 @@ DeviceUse DeviceCatalog::use_of(const ClaimObject::Request& request,
   return all;
 }
 
+DeviceUse DeviceCatalog::take_implicit(topology::Amounts& request,
+                                       const config::ResourceRules& rules,
+                                       std::vector<std::string>& ignored) const {
+  DeviceUse use;
+  for (const auto& [resource, amount] : topology::Amounts(request)) {
+    if (!is_implicit_resource(resource)) continue;
+    const std::string name(resource.view().substr(kImplicitPrefix.size()));
+    const DeviceUse own = use_of({"", name, amount}, rules, ignored);
+    if (!classes.empty() && !std::binary_search(classes.begin(), classes.end(), name)) continue;
+    use.add(own);
+    request.erase(resource);
+  }
+  return use;
+}
+
 /// An input without any slice of a driver is taken to have left them out. A Workload that Tessera
 /// wrote may have such selectors already.
 void DeviceCatalog::restrict(const topology::Amounts& of_containers, const DeviceUse& claims,
@@ -74,6 +123,7 @@ void DeviceCatalog::restrict(const topology::Amounts& of_containers, const Devic
   }
   std::sort(selector.begin(), selector.end(),
             [](const auto& a, const auto& b) { return a.first.view() < b.first.view(); });
+  for (const NodeTerms& terms : claims.reaches) require_one_of(terms, filter);
   for (const std::string& resource : only_for_claims) {
     if (of_containers.get(topology::Symbol(resource)) > 0)
       core::require_label({topology::AskedText(no_plugin_label(resource)),

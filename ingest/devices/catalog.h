@@ -15,7 +15,8 @@ namespace tessera::ingest {
 /// What claims use of a node, and which part of that counts against quota.
 struct DeviceUse {
   topology::Amounts room = {}, quota = {};
-  std::set<std::string> drivers = {};  // The node must publish a device of each.
+  std::set<std::string> drivers = {};   // The node must publish a device of each.
+  std::vector<NodeTerms> reaches = {};  // Allocated claims hold the pod to these nodes.
 
   void add(const DeviceUse& other);
 };
@@ -28,17 +29,23 @@ struct DeviceCatalog {
     /// These are the fewest and the most devices on a node that has any. They are 0 unless some
     /// request takes all of them.
     std::int64_t least = 0, most = 0;
+    std::string failure = {};  // This says why its selector fails on a device.
     friend bool operator==(const Set&, const Set&) = default;
   };
 
   std::map<DeviceSetKey, Set> sets;  // A set that cannot be counted by node is absent.
   std::set<std::string> drivers;     // These have published a ResourceSlice.
+  std::vector<std::string> classes;  // These are all DeviceClasses.
   /// Slices offer these resources to claims, but no class makes them available to containers.
   std::set<std::string> only_for_claims;
 
   /// Adds to `ignored` what it could not honor.
   DeviceUse use_of(const ClaimObject::Request& request, const config::ResourceRules& rules,
                    std::vector<std::string>& ignored) const;
+  /// Removes the implicit names of classes from a request, and returns what they ask for. The name
+  /// of a class that does not exist stays, and no node has it.
+  DeviceUse take_implicit(topology::Amounts& request, const config::ResourceRules& rules,
+                          std::vector<std::string>& ignored) const;
   /// Keeps a pod from the nodes that have its amounts, but not in the form in which it asks.
   void restrict(const topology::Amounts& of_containers, const DeviceUse& claims,
                 topology::NodeFilter& filter) const;

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace tessera::ingest {
 
@@ -12,7 +13,14 @@ namespace tessera::ingest {
 class DeviceFields {
  public:
   enum class Section : char { kAttributes = 'a', kCapacity = 'c' };
-  enum class Type : char { kBool = 'b', kInt = 'i', kString = 's', kQuantity = 'q', kOther = '?' };
+  enum class Type : char {
+    kBool = 'b',
+    kInt = 'i',
+    kString = 's',
+    kQuantity = 'q',
+    kVersion = 'v',
+    kOther = '?'
+  };
   struct Field {
     Type type;
     std::string_view text;
@@ -41,12 +49,16 @@ class DeviceFields {
   std::string packed_;
 };
 
+/// Amounts in thousandths, by "SET/COUNTER". The parts of one GPU share such counters.
+using Counters = std::vector<std::pair<std::string, std::int64_t>>;
+
 struct Device {
   std::string name;
   DeviceFields fields = {};
   bool is_tainted = false;
   bool is_ordinary = true;  // A part of a GPU, or the device of a ComputeDomain's daemon, is not.
   bool is_shared = false;   // Several claims can have it at once.
+  Counters consumes = {};
 };
 
 }  // namespace tessera::ingest

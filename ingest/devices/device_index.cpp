@@ -12,6 +12,9 @@ namespace {
 using topology::Amounts;
 using topology::Symbol;
 
+/// Any number of claims can have a shareable device, so it counts as this many.
+constexpr std::int64_t kClaimsOfSharedDevice = 1024;
+
 std::string device_path(const std::string& driver, const std::string& pool,
                         const std::string& device) {
   return driver + "/" + pool + "/" + device;
@@ -57,6 +60,7 @@ void DeviceIndex::set_slice(const std::string& name, std::optional<SliceObject> 
   if (const auto known = slices_.extract(name)) {
     const SliceObject& old = *known.mapped();
     mark(old.node);
+    mark_others_of_pool(old);
     // Other slices can have equal entries, whose texts must stay.
     pools_.erase(
         std::find_if(pools_.lower_bound({old.pool, old.node}), pools_.end(),
@@ -66,11 +70,19 @@ void DeviceIndex::set_slice(const std::string& name, std::optional<SliceObject> 
   }
   if (!record) return;
   mark(record->node);
+  mark_others_of_pool(*record);
   auto& of_node = nodes_[record->node].slices;
   const auto& [kept_name, slice] = *of_node.emplace(name, *std::move(record)).first;
   slices_.emplace(kept_name, &slice);
   pools_.emplace(slice.pool, slice.node);
   if (!slice.node.empty()) ++slices_of_driver_[slice.driver];
+}
+
+/// Only a pool on a single node can be incomplete, so it matters when a second node comes or goes.
+void DeviceIndex::mark_others_of_pool(const SliceObject& slice) {
+  for (const std::string& node : nodes_of_pool(slice.pool, 2)) {
+    if (node != slice.node) mark(node);
+  }
 }
 
 void DeviceIndex::set_rule(const std::string& name, std::optional<TaintRuleObject> record) {
@@ -104,7 +116,7 @@ void DeviceIndex::note_allocation(const Name& name, bool holds) {
   const ClaimObject* claim = find_claim(name);
   if (claim == nullptr) return;
   for (const ClaimObject::Allocated& each : claim->devices) {
-    for (const std::string& node : nodes_of_pool(each)) mark(node);
+    for (const std::string& node : nodes_of_pool(each.pool)) mark(node);
     const std::pair holder(device_path(each.driver, each.pool, each.device), name);
     if (holds) holders_.insert(holder);
     if (!holds) holders_.erase(holder);
@@ -160,6 +172,7 @@ void DeviceIndex::follow_sets() {
       for (auto& each : outdated) {
         std::erase(entry.sets, &each.second);
         std::erase(entry.possible_sets, &each.second);
+        std::erase(entry.failing_sets, &each.second);
       }
       classify(entry, added);
       if (entry.sets != before.sets || entry.possible_sets != before.possible_sets)
@@ -179,15 +192,64 @@ void DeviceIndex::list_entries(Node& node) const {
   for (const auto& each : node.slices) {
     const SliceObject& slice = each.second;
     if (slice.generation != newest[{slice.driver, slice.pool}]) continue;
+    const bool is_complete = is_pool_complete(node, slice);
     for (const Device& device : slice.devices) {
       Entry& entry = node.entries.emplace_back(Entry{&slice, &device});
       const ClaimObject* holder = holder_of(entry);
-      const bool is_held_without_pod = holder != nullptr && holder->first_pod.empty() &&
-                                       holder->source == ClaimObject::Source::kUser;
+      const bool is_available =
+          holder == nullptr ? is_complete : device.is_shared || !holder->is_held_without_pod();
       entry.is_offered =
-          !device.is_tainted && !is_held_without_pod &&
+          !device.is_tainted && is_available &&
           std::none_of(taint_rules_.begin(), taint_rules_.end(),
                        [&](const auto& rule) { return taints(rule.second, slice, device); });
+    }
+  }
+  const CounterRoom room = counter_room(node);
+  for (Entry& entry : node.entries) {
+    if (!room.fits(*entry.slice, *entry.device) && holder_of(entry) == nullptr)
+      entry.is_offered = false;
+  }
+}
+
+/// kube-scheduler allocates nothing from a pool that lacks a slice.
+bool DeviceIndex::is_pool_complete(const Node& node, const SliceObject& slice) const {
+  if (slice.slices_of_pool <= 1 || nodes_of_pool(slice.pool, 2).size() > 1) return true;
+  const auto is_of_pool = [&](const auto& each) {
+    return std::tie(each.second.driver, each.second.pool, each.second.generation) ==
+           std::tie(slice.driver, slice.pool, slice.generation);
+  };
+  return std::count_if(node.slices.begin(), node.slices.end(), is_of_pool) >= slice.slices_of_pool;
+}
+
+CounterRoom DeviceIndex::counter_room(const Node& node) const {
+  std::multimap<std::int64_t, const SliceObject*> by_generation;
+  for (const auto& [name, slice] : node.slices) {
+    if (!slice.counters.empty()) by_generation.emplace(slice.generation, &slice);
+  }
+  CounterRoom room;
+  for (const auto& [generation, slice] : by_generation) room.add(*slice);
+  for (const Entry& entry : node.entries) {
+    if (!entry.device->consumes.empty() && holder_of(entry) != nullptr)
+      room.take(*entry.slice, *entry.device);
+  }
+  return room;
+}
+
+/// Free devices of one set can exclude each other. They are taken in their order, which may find
+/// fewer than the best choice would.
+void DeviceIndex::limit_by_counters(const Node& node, Amounts& offered) const {
+  std::map<const CountedSet*, CounterRoom> rooms;
+  for (const Entry& entry : node.entries) {
+    if (!entry.is_offered || entry.device->consumes.empty() || holder_of(entry) != nullptr)
+      continue;
+    for (const CountedSet* set : entry.sets) {
+      const auto [at, is_new] = rooms.try_emplace(set);
+      if (is_new) at->second = counter_room(node);
+      if (at->second.fits(*entry.slice, *entry.device)) {
+        at->second.take(*entry.slice, *entry.device);
+      } else if (set->demand != DeviceSet::Demand::kNone) {
+        offered.add({{set->resource, -1}});
+      }
     }
   }
 }
@@ -212,6 +274,8 @@ void DeviceIndex::classify(Entry& entry, const Sets& sets) const {
       entry.sets.push_back(set);
     } else if (may_have_changed && set->demand != DeviceSet::Demand::kNone && matches(set, trust)) {
       entry.possible_sets.push_back(set);
+    } else if (!may_have_changed && !set->failure(entry.slice->driver, *entry.device).empty()) {
+      entry.failing_sets.push_back(set);
     }
   }
 }
@@ -222,7 +286,11 @@ void DeviceIndex::count(const Node& node, int sign) {
     for (CountedSet* set : entry.sets) {
       ++sizes[set];
       set->other_than_gpus += entry.is_gpu() ? 0 : sign;
-      set->uncountable += entry.device->is_shared || entry.slice->node.empty() ? sign : 0;
+      set->uncountable += entry.slice->node.empty() ? sign : 0;
+    }
+    for (CountedSet* set : entry.failing_sets) {
+      const std::string failure = set->failure(entry.slice->driver, *entry.device);
+      if ((set->failures[failure] += sign) == 0) set->failures.erase(failure);
     }
   }
   for (const auto& [set, size] : sizes) {
@@ -234,6 +302,7 @@ void DeviceIndex::count(const Node& node, int sign) {
 DeviceCatalog DeviceIndex::catalog() const {
   DeviceCatalog out;
   for (const auto& each : slices_of_driver_) out.drivers.insert(each.first);
+  for (const auto& each : classes_) out.classes.push_back(each.first);
   if (out.drivers.empty()) return out;
   for (const auto& [key, set] : sets_) {
     const auto& sizes = set.nodes_by_size;
@@ -244,6 +313,7 @@ DeviceCatalog DeviceIndex::catalog() const {
         out.sets[key] = {set.resource, set.device_class->extended_resource,
                          !sizes.empty() && set.other_than_gpus == 0,
                          set.selector.is_exact() && set.device_class->selector.is_exact()};
+    if (!set.failures.empty()) own.failure = set.failures.begin()->first;
     if (set.demand != DeviceSet::Demand::kAll) continue;
     own.least = sizes.empty() ? 1 : sizes.begin()->first;
     own.most = sizes.empty() ? 1 : sizes.rbegin()->first;
@@ -255,17 +325,25 @@ DeviceCatalog DeviceIndex::catalog() const {
 void DeviceIndex::equip(topology::NodeRecord& node) const {
   const auto found = nodes_.find(node.name.str());
   if (found == nodes_.end()) return;
-  Amounts offered, possible, whole;
+  Amounts offered, possible, whole, blocked;
+  const CounterRoom room = counter_room(found->second);
   for (const Entry& entry : found->second.entries) {
     offered.add(resources_of(entry).times(entry.is_offered ? 1 : 0));
     if (entry.is_offered && entry.device->is_ordinary)
       node.labels.set(Symbol(driver_label(entry.slice->driver)), Symbol(kDeviceLabelValue));
+    const bool is_blocked =
+        !entry.is_offered && holder_of(entry) == nullptr &&
+        !(room.fits(*entry.slice, *entry.device) && is_pool_complete(found->second, *entry.slice));
+    if (is_blocked) blocked.add(resources_of(entry));
     for (const CountedSet* set : entry.possible_sets) possible.add(resources_of(*set));
     for (const CountedSet* set : entry.sets) {
-      if (set->demand != DeviceSet::Demand::kNone)
-        whole.add({{topology::whole_set_resource(set->resource), entry.is_offered ? 0 : -1}});
+      if (set->demand == DeviceSet::Demand::kNone) continue;
+      whole.add({{topology::whole_set_resource(set->resource), entry.is_offered ? 0 : -1}});
+      if (entry.is_offered && entry.device->is_shared)
+        offered.add({{set->resource, kClaimsOfSharedDevice - 1}});
     }
   }
+  limit_by_counters(found->second, offered);
   for (const auto& [resource, lacking] : whole)
     offered.set(resource, topology::kWholeSet + lacking);
   for (const auto& [resource, amount] : offered) {
@@ -280,6 +358,10 @@ void DeviceIndex::equip(topology::NodeRecord& node) const {
   for (const auto& [resource, amount] : possible) {
     if (node.allocatable.get(resource) == 0)
       node.capacity.set(resource, topology::is_whole_set(resource) ? topology::kWholeSet : amount);
+  }
+  for (const auto& [resource, amount] : blocked) {
+    if (node.allocatable.get(resource) == offered.get(resource))
+      node.capacity.set(resource, offered.get(resource) + amount);
   }
 }
 
@@ -364,16 +446,17 @@ std::set<DeviceIndex::Name> DeviceIndex::claims_on(const std::string& node) cons
   return names;
 }
 
-std::vector<std::string> DeviceIndex::nodes_of_pool(const ClaimObject::Allocated& device) const {
+std::vector<std::string> DeviceIndex::nodes_of_pool(const std::string& pool,
+                                                    std::size_t most) const {
   std::vector<std::string> nodes;
-  for (auto at = pools_.lower_bound({device.pool, ""});
-       at != pools_.end() && at->first == device.pool; at = pools_.upper_bound(*at))
+  for (auto at = pools_.lower_bound({pool, ""});
+       at != pools_.end() && at->first == pool && nodes.size() < most; at = pools_.upper_bound(*at))
     nodes.emplace_back(at->second);
   return nodes;
 }
 
 const DeviceIndex::Entry* DeviceIndex::find_entry(const ClaimObject::Allocated& device) const {
-  for (const std::string& node : nodes_of_pool(device)) {
+  for (const std::string& node : nodes_of_pool(device.pool)) {
     for (const Entry& entry : nodes_.at(node).entries) {
       if (is_same_device(device, *entry.slice, *entry.device)) return &entry;
     }

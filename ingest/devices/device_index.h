@@ -9,6 +9,7 @@
 #include <unordered_map>
 
 #include "ingest/devices/catalog.h"
+#include "ingest/devices/counter_room.h"
 #include "ingest/devices/wanted_sets.h"
 
 namespace tessera::ingest {
@@ -52,6 +53,7 @@ class DeviceIndex {
   struct CountedSet : DeviceSet {
     std::map<std::int64_t, std::int64_t> nodes_by_size = {};
     std::int64_t other_than_gpus = 0, uncountable = 0;  // These are numbers of devices.
+    std::map<std::string, std::int64_t> failures = {};  // Devices, by why a selector fails.
   };
   using Sets = std::vector<CountedSet*>;
   /// A device of the newest generation of its pool.
@@ -61,6 +63,7 @@ class DeviceIndex {
     bool is_offered = true;
     Sets sets = {};
     Sets possible_sets = {};  // It may be in these when its pod has given it back.
+    Sets failing_sets = {};   // A selector of these fails on it.
 
     bool is_gpu() const { return slice->driver == kGpuDriver && device->is_ordinary; }
   };
@@ -74,10 +77,16 @@ class DeviceIndex {
   void note_allocation(const Name& name, bool holds);
   void mark(const std::string& node);
   void follow_sets();
+  void mark_others_of_pool(const SliceObject& slice);
   void list_entries(Node& node) const;
+  bool is_pool_complete(const Node& node, const SliceObject& slice) const;
+  /// Returns what the allocated devices leave.
+  CounterRoom counter_room(const Node& node) const;
+  void limit_by_counters(const Node& node, topology::Amounts& offered) const;
   void classify(Entry& entry, const Sets& sets) const;
   static void count(const Node& node, int sign);
-  std::vector<std::string> nodes_of_pool(const ClaimObject::Allocated& device) const;
+  std::vector<std::string> nodes_of_pool(const std::string& pool,
+                                         std::size_t most = SIZE_MAX) const;
   const Entry* find_entry(const ClaimObject::Allocated& device) const;
   const ClaimObject* holder_of(const Entry& entry) const;
   std::vector<const CountedSet*> sets_of(const ClaimObject::Request* request) const;

@@ -5,11 +5,24 @@
 #include <tuple>
 
 #include "ingest/devices/selector.h"
+#include "topology/nodes/node_filter.h"
 
 namespace tessera::ingest {
 
 inline constexpr std::string_view kGpuDriver = "gpu.nvidia.com",
                                   kChannelDriver = "compute-domain.nvidia.com";
+/// The device classes of NVIDIA's driver for ComputeDomains. Its own daemon claims the second.
+inline constexpr std::string_view kChannelClass = "compute-domain-default-channel.nvidia.com",
+                                  kDaemonClass = "compute-domain-daemon.nvidia.com";
+/// A container asks for devices of a class by this prefix and the name of the class.
+inline constexpr std::string_view kImplicitPrefix = "deviceclass.resource.kubernetes.io/";
+
+inline bool is_implicit_resource(topology::Symbol resource) {
+  return resource.view().starts_with(kImplicitPrefix);
+}
+
+/// A node must match one of these.
+using NodeTerms = std::vector<topology::NodeSelectorTerm>;
 
 /// This is the name of a class, and DeviceSelector::hash() of a request's selectors.
 using DeviceSetKey = std::pair<std::string, std::uint64_t>;
@@ -41,6 +54,14 @@ struct ClaimObject {
   std::string first_pod = {};  // The devices count for the first pod that they are reserved for.
   std::int64_t nodes = 0;      // This is the numNodes of a ComputeDomain.
 
+  std::optional<NodeTerms> reach = {};  // These nodes can use the allocated devices.
+  bool is_of_group = false;             // It is reserved for a PodGroup, and for no single pod.
+  bool has_binding_conditions = false;  // Its pod is bound only when a device is ready.
+
+  /// Returns true if no pod frees its devices by ending.
+  bool is_held_without_pod() const {
+    return first_pod.empty() && (source == Source::kUser || is_of_group);
+  }
   auto key() const { return std::tie(namespace_name, name, kind, compute_domain); }
 };
 
@@ -54,6 +75,8 @@ struct SliceObject {
   std::string driver, pool;
   std::int64_t generation = 0;
   std::vector<Device> devices = {};
+  std::int64_t slices_of_pool = 0;  // It is 0 if the slice does not say.
+  Counters counters = {};           // The devices of its pool share these.
 };
 
 /// A DeviceTaintRule that keeps new claims away. An empty field matches everything.

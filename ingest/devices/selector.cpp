@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/devices/selector.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <compare>
 
 #include "ingest/devices/selector_syntax.h"
+#include "ingest/devices/semantic_version.h"
+#include "ingest/fields/field_text.h"
 #include "topology/nodes/integer.h"
 #include "topology/nodes/quantity.h"
 #include "topology/text/stable_hash.h"
@@ -22,6 +26,7 @@ enum class Type : std::uint8_t {
   kInt,
   kString,
   kQuantity,
+  kVersion,
   kDomains,
   kFields
 };
@@ -29,7 +34,7 @@ enum class Type : std::uint8_t {
 struct Datum {
   Type type = Type::kUnknown;
   std::int64_t number = 0;  // A quantity counts in thousandths.
-  std::string text = {};
+  std::string text = {};    // An error has its cause here.
   DeviceFields::Section section = DeviceFields::Section::kAttributes;
 
   bool is(bool truth) const { return type == Type::kBool && (number != 0) == truth; }
@@ -38,9 +43,30 @@ struct Datum {
 
 Datum truth_of(bool value) { return {Type::kBool, value ? 1 : 0}; }
 
+Datum error_of(std::string cause) { return {Type::kError, 0, std::move(cause)}; }
+
+std::string name_of_type(const Datum& datum) {
+  constexpr std::array kNames = {"",           "",          "a boolean", "an integer", "a string",
+                                 "a quantity", "a version", "a map",     "a map"};
+  return kNames.at(static_cast<std::size_t>(datum.type));
+}
+
+Datum wrong_type(const Datum& datum, const std::string& wanted) {
+  return error_of(name_of_type(datum) + " stands in place of " + wanted);
+}
+
+Datum version_of(std::string_view text) {
+  return SemanticVersion::parse(text) ? Datum{Type::kVersion, 0, std::string(text)}
+                                      : error_of(in_quotes(text) + " is not a version like 1.2.3");
+}
+
+SemanticVersion version_in(const Datum& datum) {
+  return SemanticVersion::parse(datum.text).value_or(SemanticVersion());
+}
+
 Datum quantity_of(std::string_view text) {
   const auto quantity = topology::Quantity::parse(text);
-  if (!quantity) return {Type::kError};
+  if (!quantity) return error_of(in_quotes(text) + " is not a quantity");
   const std::optional<std::int64_t> milli = quantity->milli_value();
   return milli ? Datum{Type::kQuantity, *milli} : Datum();
 }
@@ -50,19 +76,26 @@ Datum datum_of(DeviceFields::Field field) {
   if (field.type == kBool) return truth_of(field.text == "true");
   if (field.type == kString) return {Type::kString, 0, std::string(field.text)};
   if (field.type == kQuantity) return quantity_of(field.text);
+  if (field.type == kVersion) return version_of(field.text);
   const auto number = field.type == kInt ? topology::parse_integer(field.text) : std::nullopt;
   return number ? Datum{Type::kInt, *number} : Datum();
 }
 
 Datum compare(Op op, const Datum& a, const Datum& b) {
   if (a.is_map() || b.is_map()) return {};
-  const std::strong_ordering order =
-      a.type == Type::kString ? a.text <=> b.text : a.number <=> b.number;
-  if (op == Op::kEqual || op == Op::kUnequal)
+  const std::strong_ordering order = a.type == Type::kString ? a.text <=> b.text
+                                     : a.type == Type::kVersion
+                                         ? version_in(a).compare(version_in(b))
+                                         : a.number <=> b.number;
+  // Quantities and versions have methods in place of operators, and refuse other types in `==`.
+  const bool has_methods = a.type == Type::kQuantity || a.type == Type::kVersion;
+  if (op == Op::kUnequal || (op == Op::kEqual && (a.type == b.type || !has_methods)))
     return truth_of((a.type == b.type && std::is_eq(order)) == (op == Op::kEqual));
-  const bool is_of_quantities =
-      op == Op::kCompareTo || op == Op::kIsLessThan || op == Op::kIsGreaterThan;
-  if (a.type != b.type || is_of_quantities != (a.type == Type::kQuantity)) return {Type::kError};
+  if (a.type != b.type) return error_of(name_of_type(a) + " is compared with " + name_of_type(b));
+  const bool is_method = op == Op::kCompareTo || op == Op::kIsLessThan || op == Op::kIsGreaterThan;
+  if (is_method != has_methods)
+    return error_of(name_of_type(a) + (is_method ? " needs an operator such as <"
+                                                 : " needs a method such as isLessThan"));
   if (op == Op::kCompareTo) return {Type::kInt, std::is_eq(order) ? 0 : std::is_lt(order) ? -1 : 1};
   if (op == Op::kAtMost) return truth_of(std::is_lteq(order));
   if (op == Op::kAtLeast) return truth_of(std::is_gteq(order));
@@ -70,11 +103,28 @@ Datum compare(Op op, const Datum& a, const Datum& b) {
 }
 
 Datum of_strings(Op op, const Datum& a, const Datum& b) {
-  if (a.type != Type::kString || b.type != Type::kString) return {Type::kError};
+  if (a.type != Type::kString || b.type != Type::kString)
+    return wrong_type(a.type == Type::kString ? b : a, "a string");
+  if (op == Op::kSemver) return version_of(a.text);
+  if (op == Op::kIsSemver) return truth_of(SemanticVersion::parse(a.text).has_value());
   if (op == Op::kQuantity) return quantity_of(a.text);
   if (op == Op::kLowerAscii) return {Type::kString, 0, lower_case(a.text)};
   if (op == Op::kContains) return truth_of(a.text.find(b.text) != std::string::npos);
   return truth_of(op == Op::kStartsWith ? a.text.starts_with(b.text) : a.text.ends_with(b.text));
+}
+
+Datum match(const Datum& text, const RE2& pattern) {
+  if (text.type == Type::kUnknown || text.type == Type::kError) return text;
+  if (text.type != Type::kString) return wrong_type(text, "a string");
+  if (!pattern.ok()) return error_of(in_quotes(pattern.pattern()) + " is not a regular expression");
+  return truth_of(RE2::PartialMatch(text.text, pattern));
+}
+
+Datum part_of_version(Op op, const Datum& version) {
+  if (version.type != Type::kVersion) return wrong_type(version, "a version");
+  return {Type::kInt, version_in(version).numbers.at(op == Op::kMajor   ? 0
+                                                     : op == Op::kMinor ? 1
+                                                                        : 2)};
 }
 
 struct Evaluator {
@@ -86,6 +136,7 @@ struct Evaluator {
     switch (term.op) {
       case Op::kUnknown:
       case Op::kList:
+      case Op::kOptional:
         return {};
       case Op::kBool:
         return {Type::kBool, term.number};
@@ -102,6 +153,10 @@ struct Evaluator {
       case Op::kAnd:
       case Op::kOr:
         return combine(term, term.op == Op::kOr);
+      case Op::kMatches:
+        return match(evaluate(term.operands[0]), *term.pattern);
+      case Op::kOrValue:
+        return value_or_default(term);
       default:
         break;
     }
@@ -111,23 +166,36 @@ struct Evaluator {
     return apply(term.op, first, term.operands.size() > 1 ? evaluate(term.operands[1]) : first);
   }
 
+  Datum value_or_default(const Term& term) const {
+    const Datum map = evaluate(term.operands[0]), key = evaluate(term.operands[1]);
+    Datum is_there = apply(Op::kHas, map, key);
+    if (is_there.type != Type::kBool) return is_there;
+    return is_there.is(true) ? apply(Op::kIndex, map, key) : evaluate(term.operands[2]);
+  }
+
   /// As in CEL, one decisive operand outweighs the errors of the others.
   Datum combine(const Term& term, bool decisive) const {
     Datum result = truth_of(!decisive);
     for (const Term& each : term.operands) {
       Datum own = evaluate(each);
       if (own.is(decisive)) return own;
-      if (own.type != Type::kBool && result.type != Type::kUnknown)
-        result.type = own.type == Type::kUnknown ? Type::kUnknown : Type::kError;
+      if (own.type == Type::kUnknown || (own.type == Type::kError && result.type == Type::kBool)) {
+        result = std::move(own);
+      } else if (own.type != Type::kBool && result.type == Type::kBool) {
+        result = wrong_type(own, "a boolean");
+      }
     }
     return result;
   }
+
+  static bool is_literal(const Term& term) { return term.operands.empty(); }
 
   Datum is_among(const Datum& wanted, const Term& list) const {
     if (wanted.type == Type::kUnknown || wanted.type == Type::kError) return wanted;
     bool found = false;
     for (const Term& each : list.operands) {
       Datum equal = apply(Op::kEqual, wanted, evaluate(each));
+      if (equal.type == Type::kError && is_literal(each)) continue;  // It has another type.
       if (equal.type != Type::kBool) return equal;
       found = found || equal.is(true);
     }
@@ -137,17 +205,23 @@ struct Evaluator {
   /// An operation with one operand gets it twice.
   Datum apply(Op op, const Datum& a, const Datum& b) const {
     for (const Type type : {Type::kUnknown, Type::kError}) {
-      if (a.type == type || b.type == type) return {type};
+      if (a.type == type || b.type == type) return a.type == type ? a : b;
     }
     switch (op) {
       case Op::kNot:
-        return a.type == Type::kBool ? truth_of(a.is(false)) : Datum{Type::kError};
+        return a.type == Type::kBool ? truth_of(a.is(false)) : wrong_type(a, "a boolean");
+      case Op::kMajor:
+      case Op::kMinor:
+      case Op::kPatch:
+        return part_of_version(op, a);
       case Op::kIndex:
       case Op::kHas:
         return look_up(op, a, b);
       case Op::kIn:
         return look_up(op, b, a);
       case Op::kQuantity:
+      case Op::kSemver:
+      case Op::kIsSemver:
       case Op::kLowerAscii:
       case Op::kContains:
       case Op::kStartsWith:
@@ -160,7 +234,8 @@ struct Evaluator {
 
   /// Every domain exists. A name without a domain belongs to that of the driver.
   Datum look_up(Op op, const Datum& map, const Datum& key) const {
-    if (!map.is_map() || key.type != Type::kString) return {Type::kError};
+    if (!map.is_map()) return wrong_type(map, "a map");
+    if (key.type != Type::kString) return wrong_type(key, "a string");
     if (map.type == Type::kDomains)
       return op == Op::kIndex ? Datum{Type::kFields, 0, key.text, map.section} : Datum();
     auto field = fields.find(map.section, map.text + "/" + key.text);
@@ -168,15 +243,18 @@ struct Evaluator {
       field = fields.find(map.section, key.text);
     if (trust == FieldTrust::kNone || (!field && trust == FieldTrust::kSomeMissing)) return {};
     if (op != Op::kIndex) return truth_of(field.has_value());
-    return field ? datum_of(*field) : Datum{Type::kError};
+    if (field) return datum_of(*field);
+    const bool is_capacity = map.section == DeviceFields::Section::kCapacity;
+    return error_of(std::string("a device has no ") + (is_capacity ? "capacity " : "attribute ") +
+                    in_quotes(map.text + "/" + key.text));
   }
 };
 
 /// A list can only follow `in`, and the map of domains can only be indexed.
 bool is_in_subset(const Term& term, Op parent) {
   const bool is_map = term.op == Op::kAttributes || term.op == Op::kCapacity;
-  if (term.op == Op::kUnknown || (term.op == Op::kList && parent != Op::kIn) ||
-      (is_map && parent != Op::kIndex))
+  if (term.op == Op::kUnknown || term.op == Op::kOptional ||
+      (term.op == Op::kList && parent != Op::kIn) || (is_map && parent != Op::kIndex))
     return false;
   return std::all_of(term.operands.begin(), term.operands.end(),
                      [&](const Term& each) { return is_in_subset(each, term.op); });
@@ -204,6 +282,12 @@ bool DeviceSelector::may_match(std::string_view driver, const DeviceFields& fiel
   if (!root_) return true;
   const cel::Datum result = cel::Evaluator{driver, fields, trust}.evaluate(*root_);
   return result.type == cel::Type::kUnknown || result.is(true);
+}
+
+std::string DeviceSelector::failure(std::string_view driver, const DeviceFields& fields) const {
+  if (!root_) return {};
+  cel::Datum result = cel::Evaluator{driver, fields, FieldTrust::kComplete}.evaluate(*root_);
+  return result.type == cel::Type::kError ? std::move(result.text) : "";
 }
 
 }  // namespace tessera::ingest

@@ -31,6 +31,8 @@ class DeviceSelector {
   /// Returns true unless the result is certain to be false or an error.
   bool may_match(std::string_view driver, const DeviceFields& fields,
                  FieldTrust trust = FieldTrust::kComplete) const;
+  /// Says why the evaluation fails on this device, or returns an empty text.
+  std::string failure(std::string_view driver, const DeviceFields& fields) const;
 
  private:
   std::shared_ptr<const cel::Term> root_;

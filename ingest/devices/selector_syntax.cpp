@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/devices/selector_syntax.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <array>
 #include <cctype>
@@ -28,6 +30,12 @@ constexpr auto kMethods = std::to_array<NamedOp>({{"startsWith", Op::kStartsWith
                                                   {"compareTo", Op::kCompareTo},
                                                   {"isLessThan", Op::kIsLessThan},
                                                   {"isGreaterThan", Op::kIsGreaterThan}});
+constexpr auto kGetters = std::to_array<NamedOp>({{"lowerAscii", Op::kLowerAscii},
+                                                  {"major", Op::kMajor},
+                                                  {"minor", Op::kMinor},
+                                                  {"patch", Op::kPatch}});
+constexpr auto kFunctions = std::to_array<NamedOp>(
+    {{"quantity", Op::kQuantity}, {"semver", Op::kSemver}, {"isSemver", Op::kIsSemver}});
 constexpr auto kDeviceFields = std::to_array<NamedOp>(
     {{"driver", Op::kDriver}, {"attributes", Op::kAttributes}, {"capacity", Op::kCapacity}});
 
@@ -40,8 +48,17 @@ Op op_named(std::span<const NamedOp> table, std::string_view name) {
 bool is_of_word(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
 bool is_quote(char c) { return c == '"' || c == '\''; }
 
-/// Returns 0 for a string that does not end, or that has a prefix or three quotes.
+bool is_raw_string(std::string_view text) {
+  return text.size() > 1 && (text[0] == 'r' || text[0] == 'R') && is_quote(text[1]);
+}
+
+/// Returns 0 for bytes, and for a string that does not end or has three quotes.
 std::size_t token_length(std::string_view text) {
+  if (is_raw_string(text)) {
+    const std::size_t last = text.find(text[1], 2);
+    const bool has_three_quotes = text.substr(1).starts_with(std::string(3, text[1]));
+    return last == std::string_view::npos || has_three_quotes ? 0 : last + 1;
+  }
   std::size_t end = 1;
   if (is_of_word(text[0])) {
     while (end < text.size() && is_of_word(text[end])) ++end;
@@ -102,6 +119,8 @@ Term term_of(Op op, Term first, std::optional<Term> second = {}) {
 Term literal_of(std::string_view token) {
   if (token == "true" || token == "false") return {Op::kBool, {}, {}, token == "true" ? 1 : 0};
   if (const auto number = topology::parse_integer(token)) return {Op::kInt, {}, {}, *number};
+  if (is_raw_string(token))
+    return {Op::kString, {}, std::string(token.substr(2, token.size() - 3))};
   if (!is_quote(token[0])) return {};
   Term term{Op::kString};
   for (std::size_t i = 1; i + 1 < token.size(); ++i) {
@@ -125,18 +144,43 @@ Term parse_list(Tokens inside, std::size_t depth) {
   return list;
 }
 
+/// Only a literal pattern is in the subset, so that it is compiled once.
+Term match_of(Term text, const Term& pattern) {
+  if (pattern.op != Op::kString) return {};
+  RE2::Options options(RE2::Quiet);
+  options.set_max_mem(kMostBytesOfPattern);
+  options.set_never_capture(true);
+  Term term = term_of(Op::kMatches, std::move(text));
+  term.pattern = std::make_shared<const RE2>(pattern.text, options);
+  return term.pattern->error_code() == RE2::ErrorPatternTooLarge ? Term() : term;
+}
+
+Term method_of(Term object, std::string_view name, std::optional<Term> argument) {
+  if (object.op == Op::kOptional) {
+    if (name != (argument ? "orValue" : "hasValue")) return {};
+    if (argument) object.operands.push_back(*std::move(argument));
+    return {name == "orValue" ? Op::kOrValue : Op::kHas, std::move(object.operands)};
+  }
+  if (!argument) return term_of(op_named(kGetters, name), std::move(object));
+  if (name == "matches") return match_of(std::move(object), *argument);
+  return term_of(op_named(kMethods, name), std::move(object), std::move(argument));
+}
+
 /// `head` stands before the parentheses.
 Term parse_call(Tokens head, Tokens inside, std::size_t depth) {
+  const std::vector<Tokens> arguments = split_at(inside, ",");
+  if (arguments.size() == 2 && head.size() == 1 && head[0] == "matches")
+    return match_of(parse_expression(arguments[0], depth + 1),
+                    parse_expression(arguments[1], depth + 1));
+  if (arguments.size() > 1) return {};
   Term argument = parse_expression(inside, depth + 1);
   if (head.empty()) return argument;
-  if (head.size() == 1 && head[0] == "quantity") return term_of(Op::kQuantity, std::move(argument));
   if (head.size() == 1 && head[0] == "has" && argument.op == Op::kIndex)
     return {Op::kHas, std::move(argument.operands)};
+  if (head.size() == 1) return term_of(op_named(kFunctions, head[0]), std::move(argument));
   if (head.size() < 3 || head[head.size() - 2] != ".") return {};
-  Term object = parse_member(head.first(head.size() - 2), depth);
-  if (head.back() == "lowerAscii" && inside.empty())
-    return term_of(Op::kLowerAscii, std::move(object));
-  return term_of(op_named(kMethods, head.back()), std::move(object), std::move(argument));
+  return method_of(parse_member(head.first(head.size() - 2), depth), head.back(),
+                   inside.empty() ? std::nullopt : std::optional(std::move(argument)));
 }
 
 /// Reads a value with its fields, indexes and calls from the right.
@@ -144,9 +188,13 @@ Term parse_member(Tokens tokens, std::size_t depth) {
   const std::size_t size = tokens.size();
   if (size <= 1) return size == 0 ? Term() : literal_of(tokens[0]);
   if (size == 2 && tokens[0] == "-") return literal_of(std::string("-").append(tokens[1]));
-  if (tokens[size - 2] == "." && std::isdigit(static_cast<unsigned char>(tokens.back()[0])) == 0) {
-    if (size == 3 && tokens[0] == "device") return {op_named(kDeviceFields, tokens[2])};
-    return term_of(Op::kIndex, parse_member(tokens.first(size - 2), depth),
+  const bool is_optional = tokens[size - 2] == ".?";
+  if ((tokens[size - 2] == "." || is_optional) &&
+      std::isdigit(static_cast<unsigned char>(tokens.back()[0])) == 0) {
+    if (size == 3 && tokens[0] == "device" && !is_optional)
+      return {op_named(kDeviceFields, tokens[2])};
+    return term_of(is_optional ? Op::kOptional : Op::kIndex,
+                   parse_member(tokens.first(size - 2), depth),
                    Term{Op::kString, {}, std::string(tokens.back())});
   }
   std::size_t open = size - 1;
@@ -156,9 +204,10 @@ Term parse_member(Tokens tokens, std::size_t depth) {
   const Tokens head = tokens.first(open), inside = tokens.subspan(open + 1, size - open - 2);
   if (tokens[open] == "(" && tokens.back() == ")") return parse_call(head, inside, depth);
   if (tokens[open] != "[" || tokens.back() != "]") return {};
-  return head.empty()
-             ? parse_list(inside, depth)
-             : term_of(Op::kIndex, parse_member(head, depth), parse_expression(inside, depth + 1));
+  if (head.empty()) return parse_list(inside, depth);
+  const bool has_mark = !inside.empty() && inside[0] == "?";
+  return term_of(has_mark ? Op::kOptional : Op::kIndex, parse_member(head, depth),
+                 parse_expression(inside.subspan(has_mark ? 1 : 0), depth + 1));
 }
 
 Term parse_unary(Tokens tokens, std::size_t depth) {
@@ -188,8 +237,11 @@ Term parse_expression(Tokens tokens, std::size_t depth) {
 Term parse(std::string_view expression, std::size_t& budget) {
   if (expression.size() > kMostBytes) return {};
   const std::vector<std::string_view> tokens = tokens_of(expression);
-  if (tokens.size() > budget) return {};
-  budget -= tokens.size();
+  const auto patterns =
+      static_cast<std::size_t>(std::count(tokens.begin(), tokens.end(), "matches"));
+  const std::size_t cost = tokens.size() + patterns * kTokensOfPattern;
+  if (cost > budget) return {};
+  budget -= cost;
   return parse_expression(tokens, 0);
 }
 

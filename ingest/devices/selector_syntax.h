@@ -4,9 +4,14 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
+
+namespace re2 {
+class RE2;
+}
 
 namespace tessera::ingest::cel {
 
@@ -14,6 +19,8 @@ namespace tessera::ingest::cel {
 inline constexpr std::size_t kMostBytes = 10'240, kMostNesting = 16;
 /// This bounds the time of an evaluation, and the depth of its recursion.
 inline constexpr std::size_t kMostTokens = 512;
+/// A regular expression that needs more memory is unknown. Each also costs this many tokens.
+inline constexpr std::size_t kMostBytesOfPattern = 65'536, kTokensOfPattern = 16;
 
 enum class Op : std::uint8_t {
   kUnknown,
@@ -44,6 +51,14 @@ enum class Op : std::uint8_t {
   kCompareTo,
   kIsLessThan,
   kIsGreaterThan,
+  kMatches,
+  kSemver,
+  kIsSemver,
+  kMajor,
+  kMinor,
+  kPatch,
+  kOptional,  // This is `map.?key`. It has a value only as part of kOrValue or kHas.
+  kOrValue,   // Its operands are a map, a key and the default.
 };
 
 struct Term {
@@ -51,6 +66,7 @@ struct Term {
   std::vector<Term> operands = {};
   std::string text = {};
   std::int64_t number = 0;
+  std::shared_ptr<const re2::RE2> pattern = {};  // of kMatches
 };
 
 /// Takes its tokens from `budget`. If that is too small, the whole expression is unknown.

@@ -33,7 +33,11 @@ std::map<DeviceSetKey, DeviceSet> WantedSets::choose(const DeviceClasses& classe
       chosen[key] = {classes.at(key.first), selector, kNone, name};
     names.insert(name);
   };
-  for (const auto& each : classes) add({each.first, 0}, {});
+  for (const auto& each : classes) {
+    add({each.first, 0}, {});
+    if (each.first != kChannelClass && each.first != kDaemonClass)
+      chosen.at({each.first, 0}).demand = kSome;
+  }
   std::multimap<std::size_t, const std::pair<const DeviceSetKey, Wanted>*> by_turn;
   for (const auto& [namespace_name, sets] : by_namespace_) {
     std::size_t turn = 0;

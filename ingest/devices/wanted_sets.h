@@ -11,7 +11,8 @@
 namespace tessera::ingest {
 
 struct DeviceSet {
-  /// A set becomes a resource of nodes once it is requested.
+  /// A set with selectors becomes a resource of nodes once it is requested. A class always is one,
+  /// because any container can ask for it by its implicit name.
   enum class Demand : std::uint8_t { kNone, kSome, kAll };
 
   std::shared_ptr<const DeviceClassObject> device_class;
@@ -22,6 +23,13 @@ struct DeviceSet {
   bool may_match(std::string_view driver, const Device& device, FieldTrust trust) const {
     return device_class->selector.may_match(driver, device.fields, trust) &&
            selector.may_match(driver, device.fields, trust);
+  }
+  /// Says why a selector fails on a device. The request sees only the devices of its class.
+  std::string failure(std::string_view driver, const Device& device) const {
+    if (selector.empty()) return device_class->selector.failure(driver, device.fields);
+    return device_class->selector.may_match(driver, device.fields)
+               ? selector.failure(driver, device.fields)
+               : "";
   }
 };
 

@@ -26,15 +26,18 @@ const KindTable kTables[] = {
         scheduling{nodeSelector=labels tolerations[@toleration]} status)"},
     {"resource.nvidia.com", "ComputeDomain", R"(@object
         spec{channel{allocationMode resourceClaimTemplate{name}} numNodes} status)"},
-    {"resource.k8s.io", "ResourceClaim",
-     "@object spec{devices{config constraints requests}} status"},
+    {"resource.k8s.io", "ResourceClaim", "@object spec{@deviceClaim} status"},
     {"resource.k8s.io", "ResourceClaimTemplate",
-     "@object spec{metadata spec{devices{config constraints requests}}} status"},
+     "@object spec{metadata spec{@deviceClaim}} status"},
     {"resource.k8s.io", "DeviceTaintRule",
      "@object status spec{deviceSelector{device deviceClassName driver pool selectors} taint}"},
     {"resource.k8s.io", "DeviceClass",
-     "@object spec{config extendedResourceName selectors} status"},
-    {"resource.k8s.io", "ResourceSlice", "@object spec status"},
+     "@object spec{config extendedResourceName selectors[cel{expression}]} status"},
+    {"resource.k8s.io", "ResourceSlice", R"(@object status
+        spec{
+          allNodes devices[basic{@device} name @device] driver nodeName nodeSelector
+          partitionTypeAttribute perDeviceNodeSelection pool{generation name resourceSliceCount}
+          sharedCounters[counters name] skipNodeOperations})"},
     {"scheduling.k8s.io", "PriorityClass",
      "@object description globalDefault preemptionPolicy value status"},
     {kKueueGroup, "Workload", R"(@object
@@ -122,6 +125,20 @@ const KindTable kTables[] = {
 FieldTree::Groups all_groups() {
   FieldTree::Groups groups = field_groups();
   groups.insert({
+      {"device", R"(
+          allNodes allowMultipleAllocations attributes bindingConditions bindingFailureConditions
+          bindsToNode capacity consumesCounters[counterSet counters] nodeAllocatableResources
+          nodeName nodeSelector taints[@taint])"},
+      {"deviceClaim", R"(
+          devices{
+            config[opaque{driver parameters} requests]
+            constraints[distinctAttribute matchAttribute requests]
+            requests[
+              adminAccess exactly{adminAccess @deviceRequest} firstAvailable[name @deviceRequest]
+              name @deviceRequest]})"},
+      {"deviceRequest", R"(
+          allocationMode capacity{requests} count deviceClassName selectors[cel{expression}]
+          tolerations[@toleration])"},
       {"kaiLevels", "preferredTopologyLevel requiredTopologyLevel topology"},
       {"kaiQuota", "limit overQuotaWeight quota"},
       {"quotas", R"(

@@ -21,6 +21,8 @@ namespace {
 constexpr std::string_view kClaimsOf = "resource claims of ",
                            kLacksClaim = ", which is not in the input";
 
+constexpr const char* kSharedPhrase = "devices that several pods share";
+
 /// Null if it is not in the input. A ComputeDomain goes before the template that is made from it.
 const ClaimObject* find_claim(const ReadContext& context, const std::string& namespace_name,
                               const ClaimName& claim) {
@@ -42,6 +44,7 @@ struct CountedNeeds {
   std::string compute_domain = {};
   std::vector<std::string> not_honoured = {};
   std::int64_t domain_nodes = 0;
+  std::vector<topology::Symbol> features = {};
 };
 
 /// `name` is empty for a template, from which `pods` are made.
@@ -49,7 +52,16 @@ struct Claimant {
   const std::string& namespace_name;
   std::string_view name;
   std::int64_t pods = 1;
+  const core::Workload* workload = nullptr;  // This is set for a template.
 };
+
+/// The admission of a workload counts in place of its pods, so it must include their devices.
+bool is_held_by_own_pod(const ReadContext& context, const Claimant& pod, const ClaimObject& claim) {
+  if (pod.workload == nullptr || pod.pods > 1) return false;
+  const core::PodList& pods = context.inventory.pods;
+  const std::size_t holder = pods.find({claim.namespace_name, claim.first_pod});
+  return holder < pods.size() && pods.pointers()[holder]->workload == pod.workload->key();
+}
 
 /// A template can be replaced while its pods exist, so a pod's own claim says more.
 void count_claim(const ReadContext& context, const config::ResourceRules& rules,
@@ -67,7 +79,9 @@ void count_claim(const ReadContext& context, const config::ResourceRules& rules,
   if (named != nullptr) out.domain_nodes = std::max(out.domain_nodes, named->nodes);
   std::vector<std::string> ignored = claim->not_honoured;
   const bool is_shared = !name.of_template && pod.pods > 1;
-  if (is_shared) ignored.emplace_back("devices that several pods share");
+  const bool is_allocated = !claim->devices.empty() && !name.of_template;
+  if (is_shared && !is_allocated) ignored.emplace_back(kSharedPhrase);
+  if (claim->reach) out.use.reaches.push_back(*claim->reach);
   for (const ClaimObject* each : {own, named}) {
     if (each != nullptr && !is_shared && !each->compute_domain.empty())
       out.compute_domain = each->compute_domain;
@@ -75,16 +89,43 @@ void count_claim(const ReadContext& context, const config::ResourceRules& rules,
   if (!pod.name.empty() && !claim->devices.empty() && context.allocations) {
     if (claim->first_pod.empty() || claim->first_pod == pod.name)
       out.use.add(context.allocations->use_of(*claim));
-  } else if (!is_shared && claim->source != ClaimObject::Source::kContainers) {
+  } else if (!is_shared && claim->source != ClaimObject::Source::kContainers &&
+             (!is_allocated || is_held_by_own_pod(context, pod, *claim))) {
     for (const ClaimObject::Request& each : claim->requests)
       out.use.add(context.devices.use_of(each, rules, ignored));
   }
   for (std::string& what : ignored) out.not_honoured.push_back(what.append(" in ").append(shown));
 }
 
+bool has_implicit_resource(const topology::Amounts& request) {
+  return std::any_of(request.begin(), request.end(),
+                     [](const auto& each) { return is_implicit_resource(each.resource); });
+}
+
+/// Once Kubernetes has allocated a claim for the containers, that claim counts in the device sets.
+void count_implicit(const ReadContext& context, const config::ResourceRules& rules,
+                    const Claimant& pod, const PodNeeds& needs, topology::Amounts& request,
+                    CountedNeeds& out) {
+  DeviceUse use = context.devices.take_implicit(request, rules, out.not_honoured);
+  const bool is_allocated = std::any_of(needs.claims.begin(), needs.claims.end(), [&](auto& each) {
+    const ClaimObject* claim =
+        context.allocations ? context.allocations->find_claim({pod.namespace_name, each.generated})
+                            : nullptr;
+    return claim != nullptr && claim->source == ClaimObject::Source::kContainers &&
+           !claim->devices.empty();
+  });
+  for (const topology::Amount& each : topology::Amounts(use.room)) {
+    if (is_allocated && topology::is_device_set(each.resource)) use.room.erase(each.resource);
+  }
+  out.use.add(use);
+}
+
+/// `request` is that of the containers. It loses the implicit names of device classes.
 CountedNeeds counted_needs(const ReadContext& context, const config::ResourceRules& rules,
-                           const Claimant& pod, const PodNeeds& needs) {
+                           const Claimant& pod, const PodNeeds& needs, topology::Amounts& request) {
   CountedNeeds out{{needs.locks}, needs.compute_domain};
+  if (context.matches_features) out.features = needs.features;
+  if (has_implicit_resource(request)) count_implicit(context, rules, pod, needs, request, out);
   for (const ClaimName& name : needs.claims) count_claim(context, rules, pod, name, out);
   if (!out.compute_domain.empty()) {
     out.use.room.set(topology::channel_lock(), 1);
@@ -95,8 +136,12 @@ CountedNeeds counted_needs(const ReadContext& context, const config::ResourceRul
 
 /// `request` is that of the containers at first. Returns the request as quota counts it.
 topology::Amounts add_use(const ReadContext& context, const config::ResourceRules& rules,
-                          const DeviceUse& use, topology::Amounts& request,
+                          const CountedNeeds& needs, topology::Amounts& request,
                           topology::NodeFilter& filter) {
+  const DeviceUse& use = needs.use;
+  for (const topology::Symbol label : needs.features)
+    core::require_label({topology::AskedText(label.view()), topology::LabelOperator::kExists, {}},
+                        filter);
   context.devices.restrict(request, use, filter);
   topology::Amounts charged = request;
   charged.add(use.quota);
@@ -112,6 +157,15 @@ void remove_written_use(const DeviceUse& use, topology::Amounts& request) {
     request.set(resource, amount - claimed);
     if (claimed > 0 && claimed >= amount) request.erase(resource);
   }
+}
+
+bool has_needs(const ReadContext& context, const core::Workload& workload) {
+  for (std::size_t i = 0; i < workload.templates.size(); ++i) {
+    if (!context.pod_resources[workload.templates[i]].needs.empty() ||
+        has_implicit_resource(workload.gang.pod_sets[i].request))
+      return true;
+  }
+  return !context.devices.only_for_claims.empty();
 }
 
 void limit_locks(core::Workload& workload) {
@@ -158,12 +212,14 @@ void settle_devices(ReadContext& context, const config::Settings& settings) {
 
 void count_needs_of_pods(ReadContext& context, const config::Settings& settings) {
   for (PodObject& pod : context.pods) {
-    if ((!pod.needs && pod.in_use.empty()) || !settings.profile_for().pod_constraints) continue;
+    const bool has_needs = pod.needs || has_implicit_resource(pod.record.request);
+    if ((!has_needs && pod.in_use.empty()) || !settings.profile_for().pod_constraints) continue;
     if (!pod.in_use.empty()) pod.record.request = pod.in_use;
-    if (!pod.needs || pod.record.node.empty()) continue;
-    pod.record.request.add(counted_needs(context, settings.resources,
-                                         {pod.header.namespace_name, pod.header.name}, *pod.needs)
-                               .use.room);
+    if (!has_needs || pod.record.node.empty()) continue;
+    const CountedNeeds counted =
+        counted_needs(context, settings.resources, {pod.header.namespace_name, pod.header.name},
+                      pod.needs ? *pod.needs : context.pod_resources[0].needs, pod.record.request);
+    pod.record.request.add(counted.use.room);
   }
 }
 
@@ -177,8 +233,7 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
     return std::any_of(templates.begin(), templates.end(),
                        [&](std::uint32_t number) { return test(needs_of(number)); });
   };
-  const bool has_needs = any([](const PodNeeds& needs) { return !needs.empty(); });
-  if (!has_needs && context.devices.only_for_claims.empty()) return limit_locks(workload);
+  if (!has_needs(context, workload)) return limit_locks(workload);
   const config::Profile& profile = settings.profile_for(workload.queue, workload.origin.kind);
   if (!profile.pod_constraints) return;
   const bool draws_others = any([](const PodNeeds& needs) { return needs.other_affinity; });
@@ -193,10 +248,11 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
     solver::PodSet& pod_set = workload.gang.pod_sets[i];
     const PodNeeds& needs = needs_of(templates[i]);
     CountedNeeds own = counted_needs(context, settings.resources,
-                                     {workload.namespace_name, "", pod_set.count}, needs);
+                                     {workload.namespace_name, "", pod_set.count, &workload}, needs,
+                                     pod_set.request);
     if (workload.origin_label.empty()) remove_written_use(own.use, pod_set.request);
     workload.quota_requests[i] =
-        add_use(context, settings.resources, own.use, pod_set.request, pod_set.filter);
+        add_use(context, settings.resources, own, pod_set.request, pod_set.filter);
     // A controller that adds the claim makes a ComputeDomain for each base gang.
     if (!own.compute_domain.empty() &&
         (needs.compute_domain.empty() || !workload.base_gang.empty()))
@@ -219,6 +275,26 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
     workload.claimed_domain = workload.namespace_name + "/" + claimed;
 }
 
+void note_shared_claims(const ReadContext& context, std::vector<core::Workload>& workloads) {
+  if (context.claims.empty()) return;
+  std::map<const ClaimObject*, std::set<core::Workload*>> users;
+  for (core::Workload& workload : workloads) {
+    for (const std::uint32_t number : workload.templates) {
+      for (const ClaimName& name : context.pod_resources[number].needs.claims) {
+        const ClaimObject* claim =
+            name.of_template ? nullptr : find_claim(context, workload.namespace_name, name);
+        if (claim != nullptr && claim->devices.empty()) users[claim].insert(&workload);
+      }
+    }
+  }
+  for (const auto& [claim, all] : users) {
+    for (core::Workload* each : all) {
+      if (all.size() > 1)
+        add_not_honoured(*each, kSharedPhrase + (" in ResourceClaim " + claim->name));
+    }
+  }
+}
+
 void add_needs(const ReadContext& context, const config::Settings& settings,
                const core::Workload& workload, const PodNeeds& needs, const std::string& pod,
                std::int64_t pods, core::PodShape& shape) {
@@ -226,9 +302,9 @@ void add_needs(const ReadContext& context, const config::Settings& settings,
     shape.quota = quota_request(shape.request, settings.resources);
     return;
   }
-  const CountedNeeds counted =
-      counted_needs(context, settings.resources, {workload.namespace_name, pod, pods}, needs);
-  shape.quota = add_use(context, settings.resources, counted.use, shape.request, shape.filter);
+  const CountedNeeds counted = counted_needs(
+      context, settings.resources, {workload.namespace_name, pod, pods}, needs, shape.request);
+  shape.quota = add_use(context, settings.resources, counted, shape.request, shape.filter);
 }
 
 std::string_view missing_claim(const core::Workload& workload) {

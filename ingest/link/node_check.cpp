@@ -6,6 +6,7 @@
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/shown_names.h"
 #include "topology/text/wording.h"
+#include "topology/topology_graph.h"
 
 namespace tessera::ingest {
 namespace {
@@ -59,9 +60,25 @@ void warn_of_nodes_without_pods(ReadContext& context) {
                     shown_names(names));
 }
 
+/// The lower of two levels is the wider one if each upper domain lies within one of its domains,
+/// and not the other way around.
+void warn_of_reversed_levels(ReadContext& context, const topology::TopologySpec& spec) {
+  for (std::size_t l = 1; l < spec.levels.size(); ++l) {
+    const Symbol upper = spec.levels[l - 1].label, lower = spec.levels[l].label;
+    if (topology::crossing_of(upper, lower, context.inventory.nodes)) continue;
+    if (const auto crossing = topology::crossing_of(lower, upper, context.inventory.nodes)) {
+      warn(context, "Topology " + spec.name + " lists " + upper.str() + " above " + lower.str() +
+                        ", which is the wider level: " + *crossing);
+    }
+  }
+}
+
 }  // namespace
 
 void check_nodes(ReadContext& context) {
+  for (const auto* all : {&context.inventory.topologies, &context.kai_topologies}) {
+    for (const topology::TopologySpec& each : *all) warn_of_reversed_levels(context, each);
+  }
   warn_of_shared_hostnames(context);
   warn_of_nodes_without_pods(context);
 }

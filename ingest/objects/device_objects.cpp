@@ -1,17 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/objects/device_objects.h"
 
+#include "ingest/devices/cel_grammar.h"
 #include "ingest/devices/device_index.h"
 #include "ingest/fields/field_text.h"
+#include "ingest/objects/node_filter_reader.h"
 
 namespace tessera::ingest {
 namespace {
 
 using reader::Value;
 
-// The device classes of NVIDIA's driver for ComputeDomains. Its own daemon claims the second.
-constexpr std::string_view kChannelClass = "compute-domain-default-channel.nvidia.com",
-                           kDaemonClass = "compute-domain-daemon.nvidia.com";
+/// An object with a uid was stored by a server, perhaps by a release without this check, so it
+/// stays in use.
+void check_syntax(ReadContext& context, const ObjectHeader& header, Value expression,
+                  const std::string& path) {
+  const std::string fault = expression.text().empty() ? "" : cel::syntax_error(expression.text());
+  if (fault.empty()) return;
+  (header.uid.empty() ? context.errors : context.name_faults)
+      .push_back({ErrorCode::kInvalidInput, "is not CEL: " + fault,
+                  context.where(header, expression, path)});
+}
 
 DeviceSelector read_device_selectors(ReadContext& context, const ObjectHeader& header, Value parent,
                                      const std::string& path) {
@@ -22,6 +31,7 @@ DeviceSelector read_device_selectors(ReadContext& context, const ObjectHeader& h
     const std::string own = item(path + ".selectors", expressions.size()) + ".cel";
     if (!each["cel"]["expression"])
       context.warning(header, each, own + ".expression", "is missing, so any device may match");
+    check_syntax(context, header, each["cel"]["expression"], own + ".expression");
     expressions.push_back(context.text(header, each["cel"], "expression", own).value_or(""));
   }
   return DeviceSelector(expressions);
@@ -35,6 +45,12 @@ void read_device_request(ReadContext& context, const ObjectHeader& header, Value
   }
   const std::string name(request["name"].text());
   if (request["exactly"]) {  // v1beta1 has these fields in the request itself
+    for (const std::string key : {"adminAccess", "allocationMode", "capacity", "count",
+                                  "deviceClassName", "selectors", "tolerations"}) {
+      if (request[key])
+        context.warning(header, request[key], std::string(path).append(".").append(key),
+                        "has no effect here: write it below exactly");
+    }
     request = context.map(header, request, "exactly", path);
     path += ".exactly";
   }
@@ -58,6 +74,7 @@ void read_device_request(ReadContext& context, const ObjectHeader& header, Value
     claim.requests.push_back({name, device_class, count, mode == "All",
                               read_device_selectors(context, header, request, path)});
     if (request["tolerations"].size() > 0) claim.not_honoured.emplace_back("device tolerations");
+    if (request["capacity"].size() > 0) claim.not_honoured.emplace_back("requests for capacity");
   }
 }
 
@@ -67,10 +84,40 @@ bool repels_claims(Value taint) {
 
 DeviceFields::Field attribute_of(Value written) {
   using enum DeviceFields::Type;
-  for (const auto& [key, type] : {std::pair("string", kString), {"int", kInt}, {"bool", kBool}}) {
+  for (const auto& [key, type] :
+       {std::pair("string", kString), {"int", kInt}, {"bool", kBool}, {"version", kVersion}}) {
     if (written[key]) return {type, written[key].text()};
   }
   return {kOther, ""};
+}
+
+/// `name_key` is the field of each set that has its name.
+Counters counters_of(Value sets, std::string_view name_key) {
+  Counters all;
+  for (Value set = sets.first(); set; set = set.next()) {
+    for (Value each = set["counters"].first(); each; each = each.next()) {
+      const auto amount = topology::Quantity::parse(each["value"].text());
+      all.emplace_back(
+          std::string(set[name_key].text()).append("/").append(each.key()),
+          amount ? std::max<std::int64_t>(0, amount->milli_value().value_or(INT64_MAX)) : 0);
+    }
+  }
+  return all;
+}
+
+/// Names only the first such attribute, since a slice that is typed by hand has many.
+void warn_of_untyped_attributes(ReadContext& context, const ObjectHeader& header, Value devices) {
+  std::size_t number = 0;
+  for (Value device = devices.first(); device; device = device.next(), ++number) {
+    const Value attributes = (device["basic"] ? device["basic"] : device)["attributes"];
+    for (Value each = attributes.first(); each; each = each.next()) {
+      if (each.is(reader::Type::kMap)) continue;
+      return context.warning(header, each,
+                             member(item("spec.devices", number) + ".attributes", each.key()),
+                             "needs a type, as in {string: " + in_quotes(each.text()) +
+                                 "}: until then, any selector may match it");
+    }
+  }
 }
 
 Device device_of(std::string_view driver, Value written) {
@@ -89,6 +136,7 @@ Device device_of(std::string_view driver, Value written) {
   if (type && driver == kChannelDriver) device.is_ordinary = type.text() == "channel";
   if (type && driver == kGpuDriver) device.is_ordinary = type.text() == "gpu";
   device.is_shared = written["allowMultipleAllocations"].text() == "true";
+  device.consumes = counters_of(written["consumesCounters"], "counterSet");
   return device;
 }
 
@@ -108,12 +156,18 @@ void read_claim_status(ReadContext& context, const ObjectHeader& header, Value r
     const auto field = [&](const char* key) {
       return context.text(header, each, key, item(path + ".results", number)).value_or("");
     };
+    if (each["bindingConditions"].size() > 0) claim.has_binding_conditions = true;
     if (each["adminAccess"].text() != "true")
       claim.devices.push_back({field("request"), field("driver"), field("pool"), field("device")});
   }
   for (Value each = root["status"]["reservedFor"].first(); each && claim.first_pod.empty();
        each = each.next()) {
     if (each["resource"].text() == "pods") claim.first_pod = each["name"].text();
+  }
+  claim.is_of_group = claim.first_pod.empty() && root["status"]["reservedFor"].size() > 0;
+  if (claim.source == ClaimObject::Source::kUser) {
+    claim.reach = read_node_selector(context, header, root["status"]["allocation"]["nodeSelector"],
+                                     "status.allocation.nodeSelector");
   }
 }
 
@@ -172,6 +226,9 @@ void read_resource_slice(ReadContext& context, const ObjectHeader& header, Value
        each = each.next()) {
     slice.devices.push_back(device_of(slice.driver, each));
   }
+  slice.slices_of_pool = pool["resourceSliceCount"].integer().value_or(0);
+  slice.counters = counters_of(spec["sharedCounters"], "name");
+  warn_of_untyped_attributes(context, header, spec["devices"]);
   if (context.error_count() != errors) return;
   if (slice.driver.empty())
     return context.error(header, spec ? spec : root, "spec.driver", "is missing");

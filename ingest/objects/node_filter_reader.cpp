@@ -221,12 +221,8 @@ void read_affinity(ReadContext& context, const ObjectHeader& header, reader::Val
   const std::size_t entries = entries_of(node[kRequired]["nodeSelectorTerms"], "") +
                               entries_of(node[kPreferred], "preference");
   if (!context.few_enough(header, node, path, entries)) return;
-  if (const reader::Value required = context.map(header, node, kRequired, path)) {
-    const std::string required_path = path + "." + std::string(kRequired);
-    filter.required =
-        reader.terms(context.sequence(header, required, "nodeSelectorTerms", required_path),
-                     required_path + ".nodeSelectorTerms");
-  }
+  filter.required = read_node_selector(context, header, context.map(header, node, kRequired, path),
+                                       path + "." + std::string(kRequired));
   const reader::Value preferred = context.sequence(header, node, kPreferred, path);
   std::size_t index = 0;
   for (reader::Value v = preferred.first(); v; v = v.next()) {
@@ -236,6 +232,14 @@ void read_affinity(ReadContext& context, const ObjectHeader& header, reader::Val
 }
 
 }  // namespace
+
+std::optional<NodeTerms> read_node_selector(ReadContext& context, const ObjectHeader& header,
+                                            reader::Value selector, const std::string& path) {
+  if (!selector) return std::nullopt;
+  const reader::Value terms = context.sequence(header, selector, "nodeSelectorTerms", path);
+  if (!context.few_enough(header, selector, path, entries_of(terms, ""))) return std::nullopt;
+  return FilterReader(context, header).terms(terms, path + ".nodeSelectorTerms");
+}
 
 std::vector<Toleration> read_tolerations(ReadContext& context, const ObjectHeader& header,
                                          reader::Value in, std::string_view key,

@@ -17,6 +17,10 @@ namespace tessera::ingest {
 topology::NodeFilter read_node_filter(ReadContext& context, const ObjectHeader& header,
                                       reader::Value spec, const std::string& path);
 
+/// Reads the terms of a v1 NodeSelector at `path`. Returns nothing if there is none.
+std::optional<NodeTerms> read_node_selector(ReadContext& context, const ObjectHeader& header,
+                                            reader::Value selector, const std::string& path);
+
 /// A list of v1 Tolerations under `key` of `in` (pod specs and resource flavors).
 std::vector<topology::Toleration> read_tolerations(ReadContext& context, const ObjectHeader& header,
                                                    reader::Value in, std::string_view key,

@@ -5,6 +5,7 @@
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
 #include "ingest/fields/timestamp.h"
+#include "ingest/objects/node_features.h"
 
 namespace tessera::ingest {
 namespace {
@@ -101,6 +102,8 @@ void read_node(ReadContext& context, const ObjectHeader& header, Value root) {
   node.capacity = context.amounts(header, status, "capacity", "status");
   if (context.error_count() != errors) return;
   leave_out_rare_resources(context, header, status, node.allocatable);
+  add_feature_labels(status, node.labels);
+  if (status["declaredFeatures"].size() > 0) context.matches_features = true;
   const Value annotations = root["metadata"]["annotations"];
   if (const Value id = annotations["topograph.run/instance"])
     context.instance_ids.emplace_back(node.name, id.text());

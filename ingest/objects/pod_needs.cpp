@@ -6,6 +6,7 @@
 #include <set>
 
 #include "ingest/fields/field_text.h"
+#include "ingest/objects/node_features.h"
 #include "topology/nodes/locks.h"
 #include "topology/nodes/node_record.h"
 #include "topology/text/wording.h"
@@ -35,6 +36,7 @@ class NeedsReader {
 
   PodNeeds read() {
     read_claims();
+    needs_.features = needed_features(pod_.spec);
     for (const char* list : {"containers", "initContainers"}) read_ports(list);
     read_terms("podAffinity", false);
     read_terms("podAntiAffinity", true);
@@ -206,6 +208,7 @@ std::string PodNeeds::key() const {
   for (const topology::Amount& lock : locks) text.append(lock.resource.view()) += ',';
   for (const topology::Symbol label : together) text.append(label.view()) += ',';
   for (const topology::Symbol label : near) text.append(label.view()) += '?';
+  for (const topology::Symbol label : features) text.append(label.view()) += '!';
   return text + (other_affinity ? '+' : '-') + (other_anti_affinity ? '+' : '-');
 }
 

@@ -36,12 +36,13 @@ struct PodNeeds {
   topology::Amounts locks;                   // of host ports and of anti-affinity by hostname
   std::vector<topology::Symbol> together;    // node labels of required affinity
   std::vector<topology::Symbol> near;        // node labels of preferred affinity
+  std::vector<topology::Symbol> features;    // The node must have these labels (node_features.h).
   bool binds_ports = false, repels = false;  // where the locks come from
   bool other_affinity = false, other_anti_affinity = false;  // terms that are none of these
 
   bool empty() const {
     return claims.empty() && compute_domain.empty() && locks.empty() && together.empty() &&
-           near.empty() && !other_affinity && !other_anti_affinity;
+           near.empty() && features.empty() && !other_affinity && !other_anti_affinity;
   }
 
   /// Equal for equal needs. Empty if there are none.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/objects/pod_request.h"
 
+#include <set>
 #include <unordered_map>
 
 #include "ingest/fields/field_text.h"
@@ -42,7 +43,55 @@ bool is_sidecar(FieldReader& context, const ObjectHeader& header, reader::Value 
   return false;
 }
 
+/// Calls `visit` with each request and limit, and with a function that gives its path.
+template <class Visit>
+void for_each_amount(reader::Value resources, const std::string& path, const Visit& visit) {
+  for (const char* key : {"requests", "limits"}) {
+    for (reader::Value each = resources[key].first(); each; each = each.next())
+      visit(each, [&] { return member(path + ".resources." + key, each.key()); });
+  }
+}
+
+bool is_fraction_of_device(reader::Value amount) {
+  if (amount.key().find('/') == std::string_view::npos || amount.integer()) return false;
+  const auto quantity = topology::Quantity::parse(amount.text());
+  return quantity && quantity->milli_value().value_or(0) % 1000 != 0;
+}
+
+void warn_of_container(FieldReader& context, const ObjectHeader& header, reader::Value container,
+                       const std::set<std::string_view>& claims, const std::string& path) {
+  for_each_amount(container["resources"], path, [&](reader::Value amount, const auto& field) {
+    if (is_fraction_of_device(amount))
+      context.warning(header, amount, field(), "must be a whole number, and is rounded up");
+  });
+  std::size_t number = 0;
+  for (reader::Value each = container["resources"]["claims"].first(); each;
+       each = each.next(), ++number) {
+    if (claims.contains(each["name"].text())) continue;
+    context.warning(
+        header, each, item(path + ".resources.claims", number),
+        "gets no devices: the pod's resourceClaims has no " + in_quotes(each["name"].text()));
+  }
+}
+
 }  // namespace
+
+void warn_of_lost_requests(FieldReader& context, const ObjectHeader& header, reader::Value spec,
+                           const std::string& path) {
+  for_each_amount(spec["resources"], path, [&](reader::Value amount, const auto& field) {
+    if (!is_pod_level(amount.key()))
+      context.warning(header, amount, field(),
+                      "has no effect here: write it in the resources of a container");
+  });
+  std::set<std::string_view> claims;
+  for (reader::Value each = spec["resourceClaims"].first(); each; each = each.next())
+    claims.insert(each["name"].text());
+  for (const char* list : {"containers", "initContainers"}) {
+    std::size_t number = 0;
+    for (reader::Value each = spec[list].first(); each; each = each.next())
+      warn_of_container(context, header, each, claims, item(path + "." + list, number++));
+  }
+}
 
 PodResources read_pod_resources(FieldReader& context, const ObjectHeader& header,
                                 reader::Value spec, const std::string& path) {

@@ -27,4 +27,8 @@ topology::Amounts effective_request(FieldReader& context, const ObjectHeader& he
 /// larger of the requests in its spec and in its status.
 topology::Amounts request_in_use(reader::Value pod);
 
+/// Warns of requests that the API server refuses, and that would otherwise vanish or be rounded.
+void warn_of_lost_requests(FieldReader& context, const ObjectHeader& header, reader::Value spec,
+                           const std::string& path);
+
 }  // namespace tessera::ingest

@@ -8,23 +8,17 @@ using topology::Amounts;
 
 bool is_huge_page(topology::Symbol resource) { return resource.view().starts_with("hugepages-"); }
 
-/// Kubernetes lets a pod as a whole set only these resources.
-bool is_pod_level(topology::Symbol resource) {
-  return resource == topology::cpu_resource() || resource.view() == "memory" ||
-         is_huge_page(resource);
-}
-
 /// A pod-level request replaces the sum of the containers. Without a pod-level request, the sum
 /// stays if the containers name the resource; else the pod-level limit counts. For huge pages that
 /// limit counts even if the containers name them.
 void apply_pod_level(const ContainerResources& pod, Amounts& request) {
   for (const topology::Amount& limit : pod.limits) {
-    if (!is_pod_level(limit.resource)) continue;
+    if (!is_pod_level(limit.resource.view())) continue;
     const bool summed = request.find(limit.resource) != nullptr && !is_huge_page(limit.resource);
     if (!summed) request.set(limit.resource, limit.value);
   }
   for (const topology::Amount& amount : pod.requests) {
-    if (is_pod_level(amount.resource)) request.set(amount.resource, amount.value);
+    if (is_pod_level(amount.resource.view())) request.set(amount.resource, amount.value);
   }
 }
 
@@ -55,6 +49,10 @@ std::string key_of(const PodResources& resources) {
 }
 
 }  // namespace
+
+bool is_pod_level(std::string_view resource) {
+  return resource == "cpu" || resource == "memory" || resource.starts_with("hugepages-");
+}
 
 Amounts ContainerResources::asked() const {
   Amounts asked = requests;

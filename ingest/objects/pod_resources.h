@@ -18,6 +18,9 @@
 
 namespace tessera::ingest {
 
+/// Kubernetes lets a pod as a whole set only some resources.
+bool is_pod_level(std::string_view resource);
+
 struct ContainerResources {
   topology::Amounts requests, limits;
   bool sidecar = false;  // an init container that goes on beside the containers

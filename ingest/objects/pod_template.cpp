@@ -51,6 +51,7 @@ PodSpecReading read_pod_spec(ReadContext& context, const ObjectHeader& header,
   const std::string& path = pod.spec_path;
   PodSpecReading read;
   PodResources resources = read_pod_resources(context, header, spec, path);
+  warn_of_lost_requests(context, header, spec, path);
   resources.needs = read_pod_needs(context, header, pod);
   read.request = resources.effective_request();
   read.resources = context.pod_resources.number_of(resources);

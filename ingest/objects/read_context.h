@@ -168,6 +168,8 @@ class ReadContext : public FieldReader {
   std::vector<TaintRuleObject> taint_rules;
   std::vector<DeviceClassObject> device_classes;
   DeviceCatalog devices;
+  bool matches_features =
+      false;  // Some node declares features, so pods get only nodes with theirs.
   std::shared_ptr<const DeviceIndex> allocations;  // If it is null, pods count as their templates.
   std::vector<std::shared_ptr<const ResourceInterface>> interfaces;
   /// So many more values of pods are kept for a ResourceInterface that may come later and read

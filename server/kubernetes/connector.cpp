@@ -101,8 +101,10 @@ class Connector::State : public Mirror::Listener {
   void take(const server::Commit& commit) {
     if (commit.basis) follow(*commit.basis);
     use_store_.take(commit);
-    for (const server::Commit::GangChange& change : commit.gangs)
-      gangs_.take(change.before, change.after);
+    for (const auto& [before, after] : commit.gangs) {
+      gangs_.take(before, after);
+      if (after && (!before || before->workload != after->workload)) manifest_warnings_.add(*after);
+    }
     for (const core::GangSeat& seat : commit.seats) mirror_.seat(seat);
     for (const auto& [gang, warning] : commit.split_domains) report_split(*gang->workload, warning);
   }

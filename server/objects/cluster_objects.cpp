@@ -14,6 +14,7 @@
 #include "ingest/link/caps.h"
 #include "ingest/link/topologies.h"
 #include "ingest/objects/device_objects.h"
+#include "ingest/objects/node_features.h"
 #include "model/codec/record_text.h"
 #include "topology/derive.h"
 
@@ -245,6 +246,13 @@ void ClusterObjects::follow_host(const NodePtr& old, const NodePtr& record,
     changes.changed_hosts.insert(old->hostname());
 }
 
+void ClusterObjects::follow_features(const NodePtr& old, const NodePtr& record) {
+  if (old && ingest::declares_features(old->labels)) --declaring_nodes_;
+  if (record && ingest::declares_features(record->labels)) ++declaring_nodes_;
+  if (std::exchange(read_.matches_features, declaring_nodes_ > 0) != (declaring_nodes_ > 0))
+    redefines_ = stale_.all = true;
+}
+
 void ClusterObjects::move_nodes(ClusterChanges& changes) {
   changes.nodes = std::exchange(changed_nodes_, {});
   for (auto each = changes.nodes.begin(); each != changes.nodes.end();) {
@@ -258,6 +266,7 @@ void ClusterObjects::move_nodes(ClusterChanges& changes) {
       continue;
     }
     follow_host(old, record, changes);
+    follow_features(old, record);
     if (!old || !record || old->labels != record->labels || old->usable() != record->usable()) {
       const bool first = record && samples_.count(*record, 1, samples_by_);
       const bool last = old && samples_.count(*old, -1, samples_by_);

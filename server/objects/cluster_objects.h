@@ -100,6 +100,7 @@ class ClusterObjects {
   NodePtr with_devices(topology::Symbol name, NodePtr bare);
   void follow_host(const NodePtr& old, const NodePtr& record, ClusterChanges& changes);
   void move_nodes(ClusterChanges& changes);
+  void follow_features(const NodePtr& old, const NodePtr& record);
   bool caps_flavors() const;
   void redefine(bool labels_nodes, ClusterChanges& changes);
   bool lacks_named_level() const;
@@ -117,7 +118,8 @@ class ClusterObjects {
   std::map<decltype(ingest::Shelf::remove), std::vector<std::string>>
       keys_;  // of each list's records
   bool assigns_nodes_ = false, expects_queues_ = false, redefines_ = false;
-  bool needs_all_nodes_ = false;  // the definitions were not settled on the samples
+  std::int64_t declaring_nodes_ = 0;  // This many nodes declare features.
+  bool needs_all_nodes_ = false;      // the definitions were not settled on the samples
   NodeSamples::By samples_by_ = NodeSamples::By::kSort;
   std::vector<topology::NamedLevel> named_;
   topology::CarriedLabels further_levels_;  // as of ReadContext

@@ -21,11 +21,13 @@ class Combination:
         self.random = random.Random(seed)
         self.name = f"c{seed}"
         self.driver = f"{self.name}.example.com"
+        self.memory = self.random.choice([0, 0, 3, 6])  # If it is not 0, the devices share it.
         self.devices = [self.device(i) for i in range(self.random.randint(1, 8))]
         own = f"device.driver == '{self.driver}'"
         self.classes = {f"{self.name}-any": own, f"{self.name}-some": f"{own} && {self.term()}"}
         self.neighbors = [[self.request()] for _ in range(self.random.choice([0, 0, 1, 1, 2]))]
         self.probe = [self.request() for _ in range(self.random.choice([1, 1, 2]))]
+        self.names_a_claim = self.random.random() < 0.25  # That of its first neighbor, if any.
 
     def device(self, number):
         pick = self.random.choice
@@ -33,11 +35,16 @@ class Combination:
             "rdma": {"bool": pick([True, True, False])},
             f"{self.driver}/numa": {"int": pick([0, 1, 2])},
             "cloud.example.com/model": {"string": pick(["CX-7", "CX-8", "Efa"])},
+            "firmware": {"version": pick(["9.5.0", "10.0.0-rc.1", "10.0.0", "10.2.1"])},
         }
         if pick([True, True, False]):
             attributes["port"] = {"string": f"rdma{number}"}
         capacity = {"speed": {"value": pick(["1G", "1Gi", "2G"])}}
-        return {"name": f"d{number}", "attributes": attributes, "capacity": capacity}
+        device = {"name": f"d{number}", "attributes": attributes, "capacity": capacity}
+        if self.memory:
+            counters = {"memory": {"value": str(pick([1, 1, 2]))}}
+            device["consumesCounters"] = [{"counterSet": "card", "counters": counters}]
+        return device
 
     def term(self, depth=2):
         pick = self.random.choice
@@ -63,6 +70,12 @@ class Combination:
                 f"{speed}.compareTo(quantity('1024Mi')) {relation} 0",
                 f"{speed}.isGreaterThan(quantity('1G'))",
                 f"{speed}.isLessThan(quantity('2000M'))",
+                f"{model}.matches(r'^CX-\\d$')",
+                f"{model}.lowerAscii().matches('7|ef')",
+                f"{own}.firmware.compareTo(semver('10.0.0')) {relation} 0",
+                f"{own}.firmware.isGreaterThan(semver('9.10.0'))",
+                f"{own}.firmware.minor() {relation} 2",
+                f"{own}.?port.orValue('none') {relation} 'rdma1'",
             ]
         )
 
@@ -82,6 +95,9 @@ class Devices(ClusterCase):
         node = self.add_rack(each.name, 1) + "-n01.node"
         pool = {"name": node, "generation": 1, "resourceSliceCount": 1}
         spec = {"driver": each.driver, "nodeName": node, "pool": pool, "devices": each.devices}
+        if each.memory:
+            counters = {"memory": {"value": str(each.memory)}}
+            spec["sharedCounters"] = [{"name": "card", "counters": counters}]
         self.create(manifest(DEVICES, "ResourceSlice", each.name, spec=spec))
         for name, expression in each.classes.items():
             spec = {"selectors": [{"cel": {"expression": expression}}]}
@@ -91,8 +107,13 @@ class Devices(ClusterCase):
         name = f"{each.name}-{role}"
         named = [{"name": f"r{i}", "exactly": request} for i, request in enumerate(requests)]
         spec = {"spec": {"devices": {"requests": named}}}
-        self.add(DEVICES, "ResourceClaimTemplate", name, spec=spec)
-        claims = [{"name": "c", "resourceClaimTemplateName": name}]
+        if each.names_a_claim and each.neighbors and role != "other1":
+            if role == "other0":
+                self.add(DEVICES, "ResourceClaim", each.name, spec=spec["spec"])
+            claims = [{"name": "c", "resourceClaimName": each.name}]
+        else:
+            self.add(DEVICES, "ResourceClaimTemplate", name, spec=spec)
+            claims = [{"name": "c", "resourceClaimTemplateName": name}]
         selector = {RACK: f"{self.namespace}-{each.name}"}
         return self.add_pod(name, way, gpus=0, resourceClaims=claims, nodeSelector=selector)
 
@@ -145,6 +166,9 @@ class Devices(ClusterCase):
                 if is_out and not is_bound and each.has_two_sets():
                     counts["too hopeful"] += 1
                     continue
+                if is_bound and not is_out and each.memory:
+                    counts["too cautious"] += 1
+                    continue
                 self.assertEqual(is_out, is_bound, vars(each))
                 counts["bound" if is_bound else "held"] += 1
             while self.created:
@@ -152,4 +176,5 @@ class Devices(ClusterCase):
             self.until("the claims to go", lambda: not self.api.items(claims))
         print(dict(counts))
         self.assertLessEqual(counts["too hopeful"], COMBINATIONS * 0.15)
+        self.assertLessEqual(counts["too cautious"], COMBINATIONS * 0.1)
         self.assertGreaterEqual(min(counts["bound"], counts["held"]), COMBINATIONS * 0.2)

@@ -3,6 +3,7 @@
 // rules it out.
 #include <cstdlib>
 
+#include "ingest/devices/cel_grammar.h"
 #include "ingest/devices/selector.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -13,9 +14,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   fields.add(kAttributes, "s", {kString, "Text"});
   fields.add(kAttributes, "d/b", {kBool, "true"});
   fields.add(kAttributes, "e/i", {kInt, "-7"});
-  fields.add(kAttributes, "v", {kOther, ""});
+  fields.add(kAttributes, "o", {kOther, ""});
+  fields.add(kAttributes, "v", {kVersion, "1.2.3-rc.1"});
   fields.add(kCapacity, "q", {kQuantity, "1Gi"});
   const DeviceSelector selector({std::string(data, data + size)});
+  cel::syntax_error(std::string(data, data + size));
+  if (!selector.failure("d", fields).empty() && selector.may_match("d", fields)) std::abort();
   bool matched = false;
   for (const FieldTrust trust :
        {FieldTrust::kComplete, FieldTrust::kSomeMissing, FieldTrust::kNone}) {

@@ -103,6 +103,16 @@ bool has_node_failure(const SlotTracker& slots) {
   return has_failure;
 }
 
+bool awaits_devices(const Pod& pod, const NodeRoom& nodes) {
+  if (!pod.has_claims) return false;
+  const auto names = nodes.devices().claims_on(pod.node);
+  return std::any_of(names.begin(), names.end(), [&](const auto& name) {
+    const ingest::ClaimObject& claim = *nodes.devices().find_claim(name);
+    return claim.has_binding_conditions && claim.namespace_name == pod.name.namespace_name &&
+           claim.first_pod == pod.name.name;
+  });
+}
+
 /// A Job whose pods take turns is without a running pod again and again in its normal course.
 bool is_restarting(const Job* job, const SlotTracker& slots, const core::GangCondition& gang) {
   const std::vector<core::Slot>& held = slots.result().slots;
@@ -230,6 +240,7 @@ Census count_pods(const SlotTracker& slots, const NodeRoom& nodes) {
     pods.bound += has_slot && pod.bound ? 1 : 0;
     pods.ready += has_slot && pod.ready ? 1 : 0;
     if (pod.released() && !pod.bound && !pod.controller.empty()) pods.unbound.push_back(&pod);
+    if (pod.released() && !pod.bound && awaits_devices(pod, nodes)) pods.awaits_devices = true;
   }
   pods.has_former_members =
       workload.is_made_of_pods() &&

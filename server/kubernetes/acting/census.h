@@ -17,6 +17,7 @@ struct Census {
   bool on_deleted_node = false;          // A pod that does not terminate is bound there.
   bool has_idle_slots = false;           // It is a Job or PodGroup with fewer pods than slots.
   bool misses_pods = false;              // A pod set has only some pods, and all are ready.
+  bool awaits_devices = false;           // The devices of an unbound pod are being prepared.
   std::vector<const Pod*> unbound = {};  // A controller would create these again.
 
   /// Returns true if an eviction would stop a running pod.

@@ -5,6 +5,7 @@
 
 #include "actors/capacity/state_hash.h"
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/link/managed_gangs.h"
 #include "server/api/api_json.h"
 
 namespace tessera::kubernetes {
@@ -28,6 +29,21 @@ void ManifestWarnings::set(const std::string& key, const live::Manifest& object,
     entry.notes[notes[i]] = is_same_object && old.mapped().notes[notes[i]];
   entries_.emplace(key, std::move(entry));
   changed_.insert(key);
+}
+
+void ManifestWarnings::add(const core::WorkloadState& gang) {
+  const core::Workload& workload = *gang.workload;
+  if (workload.not_honoured.empty() ||
+      mirror_.job(workload.namespace_name, workload.origin) == nullptr)
+    return;
+  for (const std::string& phrase : ingest::ignored_in_cluster(workload)) {
+    if (phrase.find(" in ResourceClaim") == std::string::npos) continue;
+    Entry& entry =
+        entries_.try_emplace(gang.source, Entry{workload.namespace_name, workload.origin})
+            .first->second;
+    if (entry.notes.emplace("not honoured by this version: " + phrase, false).second)
+      changed_.insert(gang.source);
+  }
 }
 
 bool ManifestWarnings::is_meant_for_tessera(const Entry& entry) const {

@@ -18,6 +18,9 @@ class ManifestWarnings {
   /// Replaces the warnings of the object with that key.
   void set(const std::string& key, const live::Manifest& object,
            const std::vector<std::string>& notes);
+  /// Adds what the gang's claims ask for in vain. That can show only after its job was read, when
+  /// their templates, classes and devices have come.
+  void add(const core::WorkloadState& gang);
   /// Returns the new warnings about objects that are meant for Tessera. With `all`, it looks again
   /// at those that were not, because the pods of a PodGroup can come later.
   std::vector<Event> take(bool all);

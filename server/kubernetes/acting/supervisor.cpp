@@ -418,9 +418,12 @@ std::optional<core::GangOrder> Supervisor::revision(const core::WorkloadState& g
 
 core::NextStep Supervisor::step_for(const core::GangCondition& condition) {
   const std::int64_t now = shared_.runtime.wall_time();
-  const core::NextStep next =
-      core::next_step(condition, core::wait_limits(shared_.profile, shared_.settings.bind_timeout),
-                      now, run_.progress);
+  // kube-scheduler waits this long for the binding conditions of a device (KEP 5007).
+  constexpr std::int64_t kTimeForDevices = 600 * kSecond;
+  const std::int64_t bind_timeout =
+      shared_.settings.bind_timeout + (census_.awaits_devices ? kTimeForDevices : 0);
+  const core::NextStep next = core::next_step(
+      condition, core::wait_limits(shared_.profile, bind_timeout), now, run_.progress);
   // These two states also depend on other gangs and on nodes that the gang does not use.
   const bool is_damaged = condition.lacks_slots || condition.lacks_members;
   const std::int64_t longest = condition.stops ? kSecond

@@ -17,7 +17,7 @@ using reader::Value;
 /// Most pods have such a claim of their own, and its template says all that counts.
 bool is_only_a_channel(const ingest::ClaimObject& claim) {
   return claim.source == ingest::ClaimObject::Source::kTemplate && claim.requests.empty() &&
-         claim.not_honoured.empty();
+         claim.not_honoured.empty() && !claim.has_binding_conditions;
 }
 
 bool is_admitted(const KueueWorkload* workload) {

@@ -6,6 +6,7 @@
 #include "ingest/fields/conditions.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/device_objects.h"
+#include "ingest/objects/node_features.h"
 
 namespace tessera::kubernetes {
 
@@ -22,6 +23,7 @@ topology::NodeRecord node_record_of(const std::string& name, reader::Value node)
   for (reader::Value each = node["metadata"]["labels"].first(); each; each = each.next())
     labels.emplace_back(each.key(), each.text());
   record.labels = topology::Labels(std::move(labels));
+  ingest::add_feature_labels(node["status"], record.labels);
   for (reader::Value each = node["spec"]["taints"].first(); each; each = each.next()) {
     const std::string_view effect = each["effect"].text();
     if (effect != "PreferNoSchedule")
@@ -130,7 +132,8 @@ core::NodeSpace NodeRoom::room_for(const std::string& name, const topology::Amou
         topology::saturating_add(node.used.get(resource), besides.get(resource));
     const std::int64_t lacking =
         topology::saturating_add(used, amount) - offered.allocatable.get(resource);
-    if (amount == 0 || lacking <= 0) continue;
+    // The shape of such a pod has the resources that the implicit name stands for.
+    if (amount == 0 || lacking <= 0 || ingest::is_implicit_resource(resource)) continue;
     if (lacking > node.leaving.get(resource)) return core::NodeSpace::kNever;
     room = core::NodeSpace::kLater;
   }

@@ -28,8 +28,16 @@ bool is_reason_of_rejection(std::string_view reason) {
                                    "InvalidNodeInfo",
                                    "AppArmor",
                                    "SysctlForbidden",
+                                   "PodFeatureUnsupported",
                                    "PodOSNotSupported"};
   return reason.starts_with("OutOf") || std::count(kReasons.begin(), kReasons.end(), reason) > 0;
+}
+
+/// Kubernetes makes a claim for a container that asks for a class by its implicit name.
+bool uses_claims(Value spec, const topology::Amounts& request) {
+  return spec["resourceClaims"].size() > 0 ||
+         std::any_of(request.begin(), request.end(),
+                     [](const auto& each) { return ingest::is_implicit_resource(each.resource); });
 }
 
 void read_managed(Value object, Pod& pod) {
@@ -149,7 +157,7 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name, Ku
   pod.labels = packed_labels(metadata["labels"]);
   pod.repels = required_pod_terms(name.namespace_name, spec["affinity"]["podAntiAffinity"]);
   pod.volume_claims = volume_claims(object, false);
-  pod.has_claims = spec["resourceClaims"].size() > 0;
+  pod.has_claims = uses_claims(spec, pod.request);
   pod.priority = spec["priority"].integer().value_or(0);
   pod.gated = has_our_gate(spec["schedulingGates"]);
   pod.binds = spec["schedulerName"].text() == scheduler_name;
@@ -167,8 +175,9 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name, Ku
 
 std::string needs_of_kube_scheduler(Value pod) {
   const Value spec = pod["spec"], affinity = spec["affinity"];
-  if (spec["resourceClaims"].size() > 0) return "resource claims";
   ingest::FieldReader unused;  // the scheduler reads the pod too, and reports its faults
+  if (uses_claims(spec, ingest::effective_request(unused, {}, spec, "spec")))
+    return "resource claims";
   if (ingest::read_pod_needs(unused, {}, {pod["metadata"], spec, "metadata", "spec"}).binds_ports)
     return "host ports";
   if (affinity["podAffinity"][kRequiredDuringScheduling].size() > 0 ||

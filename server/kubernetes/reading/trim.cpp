@@ -10,6 +10,7 @@
 #include "ingest/fields/timestamp.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
+#include "ingest/objects/node_features.h"
 #include "model/slots.h"
 #include "topology/nodes/integer.h"
 
@@ -74,20 +75,22 @@ void append_map(std::string_view key, const std::string& members, std::string& o
 
 bool is_read_of_containers(const Place& place) {
   return !place.in_item || !is_one_of(place.list, {"containers", "initContainers"}) ||
-         is_one_of(place.value.key(), {"name", "image", "resources", "ports", "restartPolicy"});
+         is_one_of(place.value.key(), {"name", "image", "resources", "ports", "restartPolicy",
+                                       "restartPolicyRules"}) ||
+         (place.value.key() == "volumeMounts" && ingest::has_bind_mount_options(place.value));
 }
 
-bool is_read_of_devices(const Place& place) {
-  return place.parent.key() == "attributes" ||
-         !is_one_of(place.value.key(), {"consumesCounters", "sharedCounters"});
-}
-
-/// Keeps the allocated devices, and the first pod that they are reserved for.
-std::string claim_status(Value status) {
-  const Keeps keeps = [](const Place& place) {
+/// Keeps the allocated devices, and the first pod that they are reserved for. Their nodes matter
+/// only if further pods can name the claim.
+std::string claim_status(Value claim) {
+  const Value status = claim["status"];
+  const bool is_of_one_pod =
+      static_cast<bool>(claim["metadata"]["annotations"]["resource.kubernetes.io/pod-claim-name"]);
+  const Keeps keeps = [&](const Place& place) {
+    if (place.value.key() == "nodeSelector") return !is_of_one_pod;
     if (place.parent.key() == "reservedFor")
       return place.value["uid"].text() == place.parent.first()["uid"].text();
-    return !is_one_of(place.value.key(), {"config", "nodeSelector", "allocationTimestamp"});
+    return !is_one_of(place.value.key(), {"config", "allocationTimestamp"});
   };
   std::string members;
   for (const char* key : {"allocation", "reservedFor"})
@@ -177,7 +180,9 @@ live::Manifest trimmed_node(const Resource& resource, Value object) {
   append_all(object["status"]["capacity"], status);
   status += R"(,"conditions":[{"status":")";
   status += ingest::condition_is_true(object["status"], "Ready") ? "True" : "False";
-  append_map("status", status + R"(","type":"Ready"}])", out.body.status);
+  status += R"(","type":"Ready"}])";
+  append_all(object["status"]["declaredFeatures"], status);
+  append_map("status", status, out.body.status);
   return out;
 }
 
@@ -219,8 +224,8 @@ std::string spec_as_created(const Pod& pod, Value object, bool whole) {
                is_one_of(key, {"containers", "initContainers", "resources", "overhead", "affinity",
                                "nodeSelector", "tolerations", "schedulerName", "schedulingGates",
                                "priority", "priorityClassName", "runtimeClassName", "hostNetwork",
-                               "resourceClaims", "topologySpreadConstraints", "schedulingGroup",
-                               "workloadRef"})) {
+                               "hostUsers", "resourceClaims", "topologySpreadConstraints",
+                               "schedulingGroup", "workloadRef"})) {
       append_kept({{}, each}, keeps, spec);
     }
   }
@@ -254,7 +259,6 @@ std::string pod_status(const Pod& pod, Value object) {
 
 live::Manifest trimmed(const Resource& resource, Value object, const Trimming& how) {
   if (resource.is("", "Node")) return trimmed_node(resource, object);
-  const bool of_slice = resource.kind == "ResourceSlice";
   live::Manifest out = with_metadata(resource, object, how);
   const bool whole = how.keeps_spec || resource.kind == "ResourceInterface";
   for (Value each = object.first(); each; each = each.next()) {
@@ -264,7 +268,7 @@ live::Manifest trimmed(const Resource& resource, Value object, const Trimming& h
         [&](const Place& place) {
           if (how.of_predecessor && place.parent.key() == "schedulingGates")
             return !is_kueue_gate(place.value["name"].text());
-          return of_slice ? is_read_of_devices(place) : whole || is_read_of_containers(place);
+          return whole || is_read_of_containers(place);
         },
         out.body.spec);
   }
@@ -275,7 +279,7 @@ live::Manifest trimmed(const Resource& resource, Value object, const Trimming& h
     append_all(object["status"]["fairSharing"], status);
     append_map("status", status, out.body.status);
   } else if (resource.kind == "ResourceClaim") {
-    append_map("status", claim_status(object["status"]), out.body.status);
+    append_map("status", claim_status(object), out.body.status);
   } else if (resource.stored->reader.role != ingest::KindRole::kQueue &&
              !resource.stored->is_claim()) {
     append_map("status", trimmed_status(resource, object["status"]), out.body.status);

@@ -29,6 +29,7 @@ MUTATING_POLICIES = [
     "--feature-gates=MutatingAdmissionPolicy=true",
     "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
 ]
+SHARED_COUNTERS = ["--feature-gates=DRAPartitionableDevices=true"]
 
 
 class ControlPlane:
@@ -97,7 +98,7 @@ class ControlPlane:
             "--service-account-key-file=signing.key",
             "--service-account-signing-key-file=signing.key",
             "--disable-admission-plugins=TaintNodesByCondition",
-            *(MUTATING_POLICIES if kubernetes_minor() >= 34 else []),
+            *(MUTATING_POLICIES + SHARED_COUNTERS if kubernetes_minor() >= 34 else []),
             *(audit if self._audit else []),
             *flags,
         )
@@ -131,7 +132,8 @@ class ControlPlane:
             "leaderElection": {"leaderElect": False},
         }
         (self.folder / "scheduler.json").write_text(json.dumps(config))
-        return self._start("kube-scheduler", "--config=scheduler.json", "--secure-port=0")
+        gates = SHARED_COUNTERS if kubernetes_minor() >= 34 else []
+        return self._start("kube-scheduler", "--config=scheduler.json", "--secure-port=0", *gates)
 
     def kubeconfig(self, name: str, user: Json) -> Path:
         """Writes a kubeconfig whose only context is called `local`."""

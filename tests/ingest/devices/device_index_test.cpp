@@ -46,6 +46,11 @@ std::pair<std::string, IndexChange> random_device_change(std::mt19937& random) {
     if (random() % 4 > 0)
       slice.devices[0].fields.add(DeviceFields::Section::kAttributes, "numa",
                                   {DeviceFields::Type::kInt, any(2)});
+    slice.slices_of_pool = random() % 4 == 0 ? 2 : 1;
+    if (random() % 4 == 0) slice.pool = "n0";
+    if (random() % 2 == 0) slice.counters = {{"gpu/memory", 2}};
+    if (random() % 3 == 0) slice.devices[0].consumes = {{"gpu/memory", 1 + random() % 2}};
+    slice.devices[0].is_shared = random() % 6 == 0;
     return {"slice" + name,
             [=, record = maybe(slice)](DeviceIndex& index) { index.set_slice(name, record); }};
   }

@@ -71,6 +71,21 @@ TEST_F(ServedClaims, NoGangWaitsForATemplateThatTheServerMayNotRead) {
   EXPECT_EQ(nodes("job-a"), "n0 ");  // the claim is not counted, so the pods share a node
 }
 
+TEST_F(ServedClaims, AStoredSelectorThatIsNotCelStaysInUseWithAWarning) {
+  const std::string typed =
+      "{apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: t}, spec: "
+      "{spec: {devices: {requests: [{name: r, exactly: {deviceClassName: gpu.nvidia.com, count: 4, "
+      "selectors: [{cel: {expression: a = 1}}]}}]}}}}";
+  EXPECT_GE(write(typed), 400);
+  tell(typed);  // A fact is stored without the checks, as an earlier release would have stored it.
+  tell(claiming_job("a", 2));
+  take_snapshot();
+  restart();
+  EXPECT_EQ(nodes("job-a"), "n0 n1 ");
+  EXPECT_EQ(gang("job-a")->workload->not_honoured,
+            std::vector<std::string>{"CEL selectors in ResourceClaimTemplate t"});
+}
+
 TEST_F(ServedClaims, SlicesComeAndGo) {
   const std::string slice =
       "{apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: s}, spec: {driver: "

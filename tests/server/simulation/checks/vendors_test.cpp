@@ -30,6 +30,65 @@ TEST_F(ClaimedDevices, AGangWaitsForATrayThatLacksAnAdapter) {
   EXPECT_THAT(running("train"), SizeIs(4));
 }
 
+TEST_F(ClaimedDevices, ASelectorOutsideTheSubsetReachesTheJobAsOneEvent) {
+  serve();
+  add_claiming_job({"train", 1}, "late");
+  Json late = named("late");
+  late["spec"] = server.get("resourceclaimtemplates", "nic")["spec"];
+  late["spec"]["spec"]["devices"]["requests"][0]["exactly"]["selectors"][0]["cel"]["expression"] =
+      "1 + 1 == 2";
+  server.put("resourceclaimtemplates", late);
+  run(20);
+  fail_over();
+  run(20);
+  const std::string all = events("train");
+  EXPECT_THAT(all, HasSubstr("ManifestWarning: not honoured by this version: a CEL term outside"));
+  EXPECT_EQ(all.find("a CEL term"), all.rfind("a CEL term")) << all;
+}
+
+TEST_F(ClaimedDevices, APodWaitsForItsBindingConditionsAsLongAsKubeScheduler) {
+  for (int i = 0; i < 4; ++i) controllers.set_unbindable("r-" + std::to_string(i), true);
+  serve();
+  add_claiming_job({"train", 1});
+  const std::string name = *workloads.pods_of("train").begin();
+  Json status;
+  status["reservedFor"][0] = {{"resource", "pods"}, {"name", name}};
+  status["allocation"]["devices"]["results"][0] = {{"request", "r"},
+                                                   {"driver", "dra.net"},
+                                                   {"pool", node(name)},
+                                                   {"device", "d0"},
+                                                   {"bindingConditions", {"Attached"}}};
+  server.patch("resourceclaims", name, {{"status", status}});
+  run(600);
+  EXPECT_THAT(events("train"), Not(HasSubstr("BindTimeout")));
+  run(120);
+  EXPECT_THAT(events("train"), HasSubstr("BindTimeout"));
+}
+
+TEST_F(ClaimedDevices, APodThatRestartsInPlaceGetsANodeThatDeclaresIt) {
+  serve();
+  server.patch("nodes", "r-2",
+               {{"status", {{"declaredFeatures", {"RestartAllContainersOnContainerExits"}}}}});
+  run(5);
+  Json job = job_manifest({"train", 1});
+  job["spec"]["template"]["spec"]["containers"][0]["restartPolicyRules"][0]["action"] =
+      "RestartAllContainers";
+  server.put("jobs", job);
+  run(10);
+  EXPECT_THAT(nodes("train"), ElementsAre("r-2"));
+}
+
+TEST_F(ClaimedDevices, ContainersAskForThemByTheImplicitNameOfTheirClass) {
+  for (const char* name : {"r-0", "r-1", "r-3"}) adapters.publish(name, 3);
+  serve();
+  Json job = job_manifest({"train", 1});
+  job["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"]
+     ["deviceclass.resource.kubernetes.io/nic"] = "4";
+  server.put("jobs", job);
+  run(10);
+  EXPECT_THAT(nodes("train"), ElementsAre("r-2"));
+}
+
 TEST_F(ClaimedDevices, ASuccessorLeavesATrayThatHasLostAnAdapter) {
   serve();
   add_claiming_job({"train", 3});
