@@ -6,6 +6,7 @@
 #include "actors/cache/seats.h"
 #include "model/grown.h"
 #include "model/held_at_start.h"
+#include "topology/held_spares.h"
 
 namespace tessera::core {
 namespace {
@@ -58,8 +59,10 @@ ClusterCache::ClusterCache(WorldState state, std::span<const Flavor> flavors,
       index_(index),
       idle_(ledger) {
   const std::uint32_t coming = make_room(state_);
-  // Pods on cordoned nodes matter to exclusive groups, and only a live tree books them.
-  const bool needs_cordoned_nodes = !state_.exclusive.empty() || state_.tolerates_cordon;
+  // Pods on cordoned nodes matter to exclusive groups and held spares, and only a live tree books
+  // them.
+  const bool needs_cordoned_nodes =
+      !state_.exclusive.empty() || state_.tolerates_cordon || topology::holds_spares(topologies);
   const auto use =
       is_live() || needs_cordoned_nodes ? topology::TreeUse::kLive : topology::TreeUse::kOnce;
   cluster_ = std::make_unique<Cluster>(state_.nodes, flavors, profile, use, coming);

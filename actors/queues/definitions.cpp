@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "topology/held_spares.h"
+
 namespace tessera::core {
 namespace {
 
@@ -27,11 +29,14 @@ Definitions::Definitions(std::shared_ptr<const Inventory> records)
     queues.push_back(&queue);
     if (queue.quota) queue_of_node[static_cast<std::size_t>(*queue.quota)] = &queue;
   }
+  // When a gang ends, a held spare of any flavor may open.
+  const bool holds_spares = topology::holds_spares(inventory->topologies);
   for (const Flavor& flavor : flavors) {
     if (flavor.topology) ++topology_flavors;
     std::vector<FlavorId>& list = neighbours.emplace_back();
     for (std::uint32_t f = 0; f < flavors.size(); ++f) {
-      if (flavors[f].topology && !contradict(flavors[f], flavor)) list.push_back(FlavorId{f});
+      const bool shares_room = holds_spares || !contradict(flavors[f], flavor);
+      if (flavors[f].topology && shares_room) list.push_back(FlavorId{f});
     }
   }
 }

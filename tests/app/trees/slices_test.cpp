@@ -111,6 +111,14 @@ TEST(Spares, ThatAreHeldGoToNobody) {
   EXPECT_THAT(scene.run({"explain", "a"}).out, HasSubstr("2 held spare: r1-n[17-18]"));
 }
 
+TEST(Spares, StayHeldForTheGangOnTheBrokenHost) {
+  TreeScene scene{{3}, indexed_job("j", 2), "", "spares: 1, sparePolicy: Hold"};
+  scene.down = "r1-n01";
+  EXPECT_EQ(scene.placed(), "j/main r1:2");
+  scene.state = TreeScene{{1}, indexed_job("runs", 1)}.run({"schedule", "-o", "json"}).out;
+  EXPECT_EQ(scene.run({"schedule"}).exit, 7);
+}
+
 TEST(Spares, StandInForBrokenHosts) {
   TreeScene scene{{6, 6}, "", "", "spares: 2, sparePolicy: Hold"};
   scene.down = "r2-n02";
