@@ -169,8 +169,8 @@ TEST(TypedClaims, NameEachMistake) {
 
 TEST(TypedClaims, AReversedTopologyAndAMisspelledExclusiveKeyAreNamed) {
   std::string cluster =
-      "{apiVersion: kueue.x-k8s.io/v1beta2, kind: Topology, metadata: {name: t}, spec: {levels: "
-      "[{nodeLabel: rack}, {nodeLabel: block}]}}\n";
+      "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: Topology, metadata: {name: t}, spec: "
+      "{levels: [{nodeLabel: rack}, {nodeLabel: block}]}}\n";
   for (const std::string name : {"c", "d"}) {
     std::string own = node(name);
     cluster += own.insert(own.find("kubernetes.io/hostname"), "block: z, rack: " + name + ", ");
