@@ -43,14 +43,7 @@ class History : public Cluster {
     };
     network.rates = {rate(), rate(), 4 * rate(), rate(), rate(), rate(), rate()};
     strike_rate_ = rate();
-    for (std::int64_t i = loop.between(2, 12); i > 0; --i)
-      sometime([this, i] { submit("job" + std::to_string(i)); });
-    for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(nodes_); });
-    if (options_.protected_gpus > 0 && loop.percent(70)) {
-      training_.start_beside_small_jobs(racks_, rack_size_);
-    } else if (loop.percent(60)) {
-      training_.start(racks_, rack_size_);
-    }
+    start_jobs();
     if (!server.get("clusterqueues", "lab").is_null()) start_lab_jobs();
     for (std::int64_t i = calm_ ? 0 : loop.between(sound_network_ ? 1 : 0, 3); i > 0; --i)
       sometime([this] { harm_replica(); });
@@ -70,6 +63,34 @@ class History : public Cluster {
   }
 
  private:
+  void start_jobs() {
+    if (rare_ && calm_ && seed_ % 2 == 0) return start_with_a_resize();
+    for (std::int64_t i = loop.between(2, 12); i > 0; --i)
+      sometime([this, i] { submit("job" + std::to_string(i)); });
+    for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(nodes_); });
+    if (options_.protected_gpus > 0 && loop.percent(70)) {
+      training_.start_beside_small_jobs(racks_, rack_size_);
+    } else if (loop.percent(60)) {
+      training_.start(racks_, rack_size_);
+    }
+  }
+
+  /// A pod is resized in place only while nothing waits, so the other jobs come after it.
+  void start_with_a_resize() {
+    has_backlog_ = false;
+    start_job({"small", 1, loop.one_of<Way>({Way::kGate, Way::kBind}), "a", kGpusPerNode / 2});
+    loop.after(25 * kSecond, [this] {
+      resize_in_place("small");
+      for (std::int64_t i = loop.between(2, 12); i > 0; --i)
+        sometime([this, i] { submit("job" + std::to_string(i)); }, 20 * kSecond);
+    });
+  }
+
+  void resize_in_place(const std::string& name) {
+    rare_->resize_in_place(any_pod_of(name));
+    quiet_until_ = loop.now() + kSecond;  // Nothing else takes the room before it is known.
+  }
+
   void build_cluster() {
     rack_size_ = loop.between(2, 6);
     has_backlog_ = loop.percent(70);
@@ -138,14 +159,8 @@ class History : public Cluster {
       workloads.resize(name, loop.between(std::max<std::int64_t>(1, job.minimum), rack_size_));
     });
     maybe(20, [=, this] { server.delete_pod(any_pod_of(name)); });
-    for (int i = 0; rare_ && calm_ && job.gpus < kGpusPerNode && i < 3; ++i) {
-      sometime(
-          [=, this] {
-            rare_->resize_in_place(any_pod_of(name));
-            quiet_until_ = loop.now() + kSecond;  // Nothing else takes the room before it is known.
-          },
-          20 * kSecond);
-    }
+    for (int i = 0; rare_ && calm_ && job.gpus < kGpusPerNode && i < 3; ++i)
+      sometime([=, this] { resize_in_place(name); }, 20 * kSecond);
     maybe(15, [=, this] { add_budget(name, loop.between(0, 1)); });
     maybe(20, [=, this] { crash_in_place(name); });
     maybe(30, [=, this] { server.erase("poddisruptionbudgets", name); });

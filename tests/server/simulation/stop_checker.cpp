@@ -173,8 +173,9 @@ bool StopChecker::spares_fit(const std::string& name, const Statement& stated) {
 
 bool StopChecker::may_preempt(const WorkloadPast& preemptor, const WorkloadPast& victim,
                               std::int64_t since) {
-  if (preemptor.priorities.empty() || victim.priorities.empty()) return false;
-  const bool is_higher = *preemptor.priorities.rbegin() > *victim.priorities.begin();
+  // A workload has no known priority if its PriorityClass was deleted before it was created.
+  const bool are_known = !preemptor.priorities.empty() && !victim.priorities.empty();
+  const bool is_higher = are_known && *preemptor.priorities.rbegin() > *victim.priorities.begin();
   for (const std::string& own : preemptor.queues) {
     for (const std::string& other : victim.queues) {
       if (own == other ? is_higher : past_.may_reclaim(own, other, since)) return true;
