@@ -83,7 +83,8 @@ def main() -> None:
     print(f"| Profile | {' | '.join(SETUPS)} |\n|---|---|---|---|")
     for profile, spares in ROWS:
         cells = " | ".join(cell(given, setup, profile, spares) for setup in SETUPS)
-        print(f"| `{profile}`{f' with {spares} held spares' * (spares > 0)} | {cells} |", flush=True)
+        held = f" with {spares} held spares" if spares else ""
+        print(f"| `{profile}`{held} | {cells} |", flush=True)
 
 
 if __name__ == "__main__":
