@@ -105,7 +105,7 @@ void warn_job_keys(FieldReader& context, const ObjectHeader& header, reader::Val
 
 /// Returns the key of LeaderWorkerSet or JobSet that this one was probably meant to be, if any.
 std::string_view meant_key_of_kind(std::string_view key) {
-  using namespace annotation;
+  using annotation::kJobSetExclusive;
   const auto name_of = [](std::string_view each) { return each.substr(each.find('/') + 1); };
   const std::string_view prefix = key.substr(0, key.find('/'));
   const bool is_of_jobset = prefix.find("jobset") != std::string_view::npos;
@@ -113,7 +113,8 @@ std::string_view meant_key_of_kind(std::string_view key) {
       !prefix.starts_with("lws."))
     return {};
   for (const std::string_view each :
-       {kJobSetExclusive, kLwsExclusive, kLwsSubgroupExclusive, kLwsSubgroupType}) {
+       {kJobSetExclusive, annotation::kLwsExclusive, annotation::kLwsSubgroupExclusive,
+        annotation::kLwsSubgroupType}) {
     if (is_of_jobset == (each == kJobSetExclusive) && key != each &&
         !nearest(name_of(key), {std::string(name_of(each))}).empty())
       return each;
