@@ -173,6 +173,8 @@ void ClusterPast::note_workload(const std::string& name) {
   const bool is_incomplete =
       is_service(owner) ? staying <= 0 : staying < least_pods(owner) || has_unbound;
   note_incomplete(past, is_incomplete);
+  const bool has_orphans = owner.is_null() && runs > 0;  // Each of them is a gang of its own.
+  if (has_orphans) past.fewest_gpus = std::min(past.fewest_gpus, kGpusPerNode);
   if (owner.is_null()) return;
   past.least = std::min(past.least, least_pods(owner) - succeeded);
   note_size(past, owner, succeeded);

@@ -64,7 +64,7 @@ class History : public Cluster {
 
  private:
   void start_jobs() {
-    if (rare_ && calm_ && seed_ % 2 == 0) return start_with_a_resize();
+    if (rare_ && calm_ && seed_ % 14 == 2) return start_with_a_resize();
     for (std::int64_t i = loop.between(2, 12); i > 0; --i)
       sometime([this, i] { submit("job" + std::to_string(i)); });
     for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(nodes_); });
@@ -78,9 +78,10 @@ class History : public Cluster {
   /// A pod is resized in place only while nothing waits, so the other jobs come after it.
   void start_with_a_resize() {
     has_backlog_ = false;
-    start_job({"small", 1, loop.one_of<Way>({Way::kGate, Way::kBind}), "a", kGpusPerNode / 2});
+    const Way way = loop.one_of<Way>({Way::kGate, Way::kBind});
+    start_job({"resized", 1, way, "a", kGpusPerNode / 2, "p2"});
     loop.after(25 * kSecond, [this] {
-      resize_in_place("small");
+      resize_in_place("resized");
       for (std::int64_t i = loop.between(2, 12); i > 0; --i)
         sometime([this, i] { submit("job" + std::to_string(i)); }, 20 * kSecond);
     });

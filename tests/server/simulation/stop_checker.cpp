@@ -11,6 +11,7 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kReplicaBroken{"stop", "its replica has lost a node"},
     kPreemptorStarts{"stop", "the preemptor starts"},
     kMayDisplace{"displacement", "a protected gang has lost a node, and its victim is smaller"},
+    kLossUnseen{"displacement", "a node has failed before any Gang showed the admission", 3},
     kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
     kPromiseUnseen{"victim", "no Gang has shown the room of the preemptor", 2},
@@ -215,10 +216,17 @@ void StopChecker::check_displacement(const std::string& victim, const Statement&
   const std::size_t end = stated.message.find(", which has lost a node"),
                     begin = stated.message.rfind('/', end) + 1;
   const std::string gang = stated.message.substr(begin, end - begin);
-  if (!past_.may_displace(past_.workload(gang), past_.workload(victim), stated.horizon))
+  const auto& nodes = server_.all("nodes");
+  const auto has_failed = [&](const auto& node) {
+    return past_.node(node.first).unhealthy != kNever;
+  };
+  const bool is_loss_unseen =
+      admitted_[gang].empty() && std::any_of(nodes.begin(), nodes.end(), has_failed);
+  if (!past_.may_displace(past_.workload(gang), past_.workload(victim),
+                          is_loss_unseen ? kNever : stated.horizon))
     return network_.report(
         3, victim + " is stopped, although " + gang + " may not displace it: " + stated.message);
-  network_.pass(kMayDisplace);
+  network_.pass(is_loss_unseen ? kLossUnseen : kMayDisplace);
   follow_up({victim, {gang}, loop_.now(), network_.lag.horizon()}, stated);
 }
 
