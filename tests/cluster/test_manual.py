@@ -86,13 +86,21 @@ class Files(ManualCase):
         self.assertIn("is waiting", self.manual("tessera explain pretrain", code=WAITS))
         self.assertIn("rack", self.manual("tessera topology show -C"))
 
+    def test_a_long_job_is_simulated(self):
+        self.manual("tessera generate cluster --racks 48 --queues")
+        few = {"5200": "100", "--seeds 4": "--seeds 2"}
+        table = self.manual("tessera simulate -C cluster.jsonl --mix pretraining", few)
+        self.assertIn("TRAINING", table)
+        self.assertIn("<canvas", self.text("long-jobs.html"))
+
     def test_generated_input_is_simulated_and_tuned(self):
-        self.manual("tessera generate cluster", {"48": "8"})
+        self.manual("tessera generate cluster --racks 48 >", {"48": "8"})
         self.assertEqual(self.text("cluster.jsonl").count('"Node"'), 8 * 18)
         self.manual("tessera generate trace", {"96000": "600"})
         self.manual("tessera tune -C cluster")
         self.assertIn("<canvas", self.text("tune.html"))
-        self.manual("tessera simulate -C cluster.jsonl --mix", {"--seeds": "--gangs 200 --seeds"})
+        few = {"--seeds": "--gangs 200 --seeds"}
+        self.manual("tessera simulate -C cluster.jsonl --mix mixed", few)
         self.assertIn("spread", self.text("compare.html"))
         (self.folder / "jobs.csv").write_text("submit_time,duration,gpu_num\n0,60,8\n5,60,4\n")
         self.assertRegex(self.manual("tessera simulate -C cluster.jsonl --trace"), "2 gangs")

@@ -19,6 +19,7 @@ def install(plane: ControlPlane, release: str = "tessera", **values: object) -> 
 def render(plane: ControlPlane, template: str, **values: object) -> list[Json]:
     """Returns the objects that one template yields for the release `tessera`."""
     arguments = ["template", "tessera", CHART, "-n", SYSTEM, "-s", f"templates/{template}"]
+    arguments += ["--kube-version", plane.api.call("GET", "/version")["gitVersion"]]
     text = plane.client("helm", *arguments, "-f", "-", stdin=json.dumps(values))
     as_lines = "-o=jsonpath={@}{'\\n'}"
     lines = plane.client("kubectl", "create", "--dry-run=client", as_lines, "-f", "-", stdin=text)

@@ -53,6 +53,10 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     };
     if (!stops(after)) return;
     Statement& stated = statements_[owner_of(after)];
+    // A new leader continues the eviction, but does not know for which gang it is.
+    const bool continues_displacement = stops(before) && stated.message.ends_with("(Repair)") &&
+                                        text(status, {"message"}) == "evicted for another gang";
+    if (continues_displacement) return;
     stated = {text(status, {"reason"}), text(status, {"message"}), slots_of(admission_of(after)),
               stops(before) ? stated.horizon : network_.lag.horizon(),
               slots_of(field(status, {"requeueState", "shed", "admission"}))};
