@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <utility>
 
 #include "topology/nodes/amounts.h"
@@ -87,6 +88,17 @@ void UseLedger::set_half_life(std::int64_t half_life, std::int64_t now) {
   half_life_ = half_life;
 }
 
+void UseLedger::set_shift(std::int64_t shift) {
+  const auto converted = [&](std::int64_t amount) {
+    return shift > shift_ ? amount >> (shift - shift_) : amount << (shift_ - shift);
+  };
+  for (auto& [name, entry] : entries_) {
+    entry.use = converted(entry.use);
+    entry.held = converted(entry.held);
+  }
+  shift_ = shift;
+}
+
 bool UseLedger::stop(std::int64_t now) {
   bool had_charges = false;
   for (auto& [name, entry] : entries_) {
@@ -110,6 +122,8 @@ void UseLedger::inherit(const UseRecord& earlier) {
     *this = std::move(old);
     return;
   }
+  set_shift(std::max(shift_, old.shift_));
+  old.set_shift(shift_);
   for (auto& [name, past] : old.entries_) {
     UseEntry& own = open({.account = name, .since = past.since});
     old.advance(past, own.time);
@@ -129,6 +143,7 @@ void UseLedger::apply(const UseRecord& changes) {
   half_life_ = changes.half_life;
   last_event_ = changes.last_event;
   resumes_at_ = changes.resumes_at;
+  shift_ = changes.shift;  // A record that changes it has all entries.
   bool has_deletion = false;
   for (const UseEntry& each : changes.entries) {
     entries_.insert_or_assign(each.account, each);
@@ -139,6 +154,7 @@ void UseLedger::apply(const UseRecord& changes) {
 
 UseRecord UseLedger::record() const {
   UseRecord out{half_life_, last_event_, resumes_at_};
+  out.shift = shift_;
   for (const auto& [name, entry] : entries_) out.entries.push_back(entry);
   return out;
 }
@@ -150,7 +166,8 @@ std::vector<AccountShare> shares_at(const UseLedger& ledger, std::int64_t time) 
     if (entry.is_deleted) continue;
     const UseEntry now = ledger.at(entry, time);
     children[entry.parent].push_back(
-        {name, 0, entry.since, whole(entry.weight), whole(ledger.use_at(entry, time)),
+        {name, 0, entry.since, whole(entry.weight),
+         std::ldexp(whole(ledger.use_at(entry, time)), static_cast<int>(ledger.shift())),
          static_cast<double>(now.gpu_seconds) + whole(now.gpu_nanoseconds)});
   }
   std::vector<AccountShare> out, open;

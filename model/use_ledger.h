@@ -18,6 +18,7 @@ namespace tessera::core {
 
 /// Use and weights count in billionths.
 inline constexpr std::int64_t kUseUnit = 1'000'000'000;
+inline constexpr std::int64_t kMostUseShift = 62;
 
 inline constexpr std::array<std::string_view, 4> kAccountKinds = {"Cohort", "ClusterQueue",
                                                                   "LocalQueue", "Queue"};
@@ -51,6 +52,7 @@ struct UseRecord {
   std::vector<UseEntry> entries = {};
   /// These gangs hold reservations. Only a record for another process has them.
   std::vector<std::string> holders = {};
+  std::int64_t shift = 0;  // UseLedger::shift() describes this.
 };
 
 class UseLedger {
@@ -60,6 +62,9 @@ class UseLedger {
 
   const std::map<AccountName, UseEntry>& entries() const { return entries_; }
   std::int64_t half_life() const { return half_life_; }
+  /// One unit of `use` and `held` is 2^shift billionths. The shift is 0 unless an account has
+  /// more than 64 bits can hold, as happens if bytes of memory have a large weight.
+  std::int64_t shift() const { return shift_; }
   /// Returns the time of the latest arrival, admission or release.
   std::int64_t last_event() const { return last_event_; }
   std::int64_t use_at(const UseEntry& entry, std::int64_t time) const;
@@ -70,6 +75,8 @@ class UseLedger {
   void hold(UseEntry& entry, std::int64_t held, std::int64_t gpus, std::int64_t now);
   void note_event(std::int64_t time);
   void set_half_life(std::int64_t half_life, std::int64_t now);
+  /// Converts all entries. Their amounts must fit the new unit.
+  void set_shift(std::int64_t shift);
   /// Ends all charges. Returns false if there were none.
   bool stop(std::int64_t now);
   /// Forgets the accounts that were deleted ten half-lives ago.
@@ -87,7 +94,7 @@ class UseLedger {
   void advance(UseEntry& entry, std::int64_t time) const;
 
   std::map<AccountName, UseEntry> entries_;
-  std::int64_t half_life_ = 0, last_event_ = 0, resumes_at_ = 0;
+  std::int64_t half_life_ = 0, last_event_ = 0, resumes_at_ = 0, shift_ = 0;
 };
 
 /// An account at one time, with its parts of what it and its siblings have together.

@@ -40,7 +40,7 @@ void UseTracker::replace(UseLedger ledger, std::int64_t now) {
 UseEntry UseTracker::first_entry(const Account& account, std::int64_t now) const {
   UseEntry entry{.account = account.name, .since = now, .time = now};
   if (account.local_queue == nullptr) return entry;
-  entry.use = weighted(account.local_queue->consumed, 1);
+  entry.use = in_ledger_unit(weighted(account.local_queue->consumed, 1));
   entry.time = std::clamp<std::int64_t>(account.local_queue->consumed_at, 0, now);
   return ledger_.at(entry, now);
 }
@@ -50,6 +50,14 @@ void UseTracker::open_entries(std::int64_t now) {
   const bool changes_all = resumed_at || ledger_.half_life() != half_life_;
   ledger_.expire(now);
   ledger_.set_half_life(half_life_, resumed_at.value_or(now));
+  Wide largest = 0;
+  for (AccountId id = 0; id < accounts_.size(); ++id) {
+    const Account& account = accounts_[id];
+    largest = std::max(largest, balances_[id].held);
+    if (account.local_queue != nullptr && !ledger_.entries().contains(account.name))
+      largest = std::max(largest, weighted(account.local_queue->consumed, 1));
+  }
+  fit_unit(largest);
   std::unordered_set<const UseEntry*> defined;
   unsettled_.clear();
   for (AccountId id = 0; id < accounts_.size(); ++id) {
@@ -75,12 +83,27 @@ void UseTracker::open_entries(std::int64_t now) {
   if (resumed_at) settle(*resumed_at);
 }
 
-std::int64_t UseTracker::weighted(const Amounts& amounts, std::int64_t scale) const {
+UseTracker::Wide UseTracker::weighted(const Amounts& amounts, std::int64_t scale) const {
   Wide sum = 0;
   for (const auto& [resource, weight] : weights_)
     sum +=
         Wide{amounts.get(resource)} * weight * (resource == topology::cpu_resource() ? 1 : scale);
-  return static_cast<std::int64_t>(std::clamp<Wide>(sum / 1000, 0, INT64_MAX));
+  return std::max<Wide>(sum / 1000, 0);
+}
+
+void UseTracker::fit_unit(Wide largest) {
+  for (const auto& [name, entry] : ledger_.entries())
+    largest = std::max(largest, Wide{std::max(entry.use, entry.held)} << ledger_.shift());
+  std::int64_t shift = 0;
+  while (shift < kMostUseShift && (largest >> shift) > INT64_MAX) ++shift;
+  if (shift == ledger_.shift()) return;
+  ledger_.set_shift(shift);
+  changes_.clear();
+  for (const auto& [name, entry] : ledger_.entries()) changes_.push_back(entry);
+}
+
+std::int64_t UseTracker::in_ledger_unit(Wide amount) const {
+  return static_cast<std::int64_t>(std::clamp<Wide>(amount >> ledger_.shift(), 0, INT64_MAX));
 }
 
 void UseTracker::charge(GangId gang, const Gangs& admitted) {
@@ -93,7 +116,7 @@ void UseTracker::charge(GangId gang, const Gangs& admitted) {
   Charge own{account_of(*definitions_, *queue->second,
                         definitions_->directory.local_queue(*held.workload, *queue->second))};
   for (const PodSetAssignment& each : held.admission->pod_sets) {
-    own.held = topology::saturating_add(own.held, weighted(each.usage, 1000));
+    own.held += weighted(each.usage, 1000);
     own.gpus = topology::saturating_add(own.gpus, each.usage.get(topology::gpu_resource()));
   }
   add(charges_[gang] = own, 1);
@@ -102,7 +125,7 @@ void UseTracker::charge(GangId gang, const Gangs& admitted) {
 void UseTracker::add(const Charge& charge, int sign) {
   for (AccountId id = charge.account; id != kNoAccount; id = accounts_[id].parent) {
     Balance& balance = balances_[id];
-    balance.held += Wide{charge.held} * sign;
+    balance.held += charge.held * sign;
     balance.gpus += Wide{charge.gpus} * sign;
     if (!balance.is_unsettled) unsettled_.push_back(id);
     balance.is_unsettled = true;
@@ -110,13 +133,14 @@ void UseTracker::add(const Charge& charge, int sign) {
 }
 
 void UseTracker::settle(std::int64_t now) {
-  const auto limited = [](Wide sum) {
-    return static_cast<std::int64_t>(std::clamp<Wide>(sum, 0, INT64_MAX));
-  };
+  Wide largest = 0;
+  for (const AccountId id : unsettled_) largest = std::max(largest, balances_[id].held);
+  if ((largest >> ledger_.shift()) > INT64_MAX) fit_unit(largest);
   for (const AccountId id : unsettled_) {
     Balance& balance = balances_[id];
     balance.is_unsettled = false;
-    const std::int64_t held = limited(balance.held), gpus = limited(balance.gpus);
+    const std::int64_t held = in_ledger_unit(balance.held);
+    const auto gpus = static_cast<std::int64_t>(std::clamp<Wide>(balance.gpus, 0, INT64_MAX));
     if (held == balance.entry->held && gpus == balance.entry->gpus) continue;
     ledger_.hold(*balance.entry, held, gpus, now);
     note_change(id);
@@ -134,6 +158,7 @@ std::optional<UseRecord> UseTracker::take_changes() {
     return std::nullopt;
   reported_event_ = ledger_.last_event();
   UseRecord out{half_life_, reported_event_, 0, std::exchange(changes_, {})};
+  out.shift = ledger_.shift();
   out.entries.reserve(out.entries.size() + changed_.size());
   for (const AccountId id : changed_) {
     balances_[id].is_changed = false;

@@ -44,7 +44,8 @@ class UseTracker {
   __extension__ using Wide = __int128;
   struct Charge {
     AccountId account = kNoAccount;
-    std::int64_t held = 0, gpus = 0;
+    Wide held = 0;
+    std::int64_t gpus = 0;
   };
   struct Balance {
     Wide held = 0, gpus = 0;
@@ -53,7 +54,10 @@ class UseTracker {
   };
 
   /// `scale` converts the amounts of all resources but the CPU to thousandths.
-  std::int64_t weighted(const Amounts& amounts, std::int64_t scale) const;
+  Wide weighted(const Amounts& amounts, std::int64_t scale) const;
+  /// Gives the ledger the smallest unit in which its entries and `largest` fit.
+  void fit_unit(Wide largest);
+  std::int64_t in_ledger_unit(Wide amount) const;
   UseEntry first_entry(const Account& account, std::int64_t now) const;
   void open_entries(std::int64_t now);
   void add(const Charge& charge, int sign);

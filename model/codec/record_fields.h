@@ -27,7 +27,7 @@ template <>
 inline constexpr auto kFields<UseRecord> = fields<UseRecord>(
     field("entries", &UseRecord::entries), field("halfLife", &UseRecord::half_life),
     field("holders", &UseRecord::holders), field("lastEvent", &UseRecord::last_event),
-    field("resumesAt", &UseRecord::resumes_at));
+    field("resumesAt", &UseRecord::resumes_at), field("shift", &UseRecord::shift));
 
 template <>
 inline constexpr auto kFields<CycleRecord> = fields<CycleRecord>(

@@ -39,7 +39,8 @@ std::optional<UseRecord> read_use_record(std::string_view text) {
   UseRecord record;
   const bool is_read = read_value(text, record);
   if (!is_read || !text.empty() ||
-      std::min({record.half_life, record.last_event, record.resumes_at}) < 0)
+      std::min({record.half_life, record.last_event, record.resumes_at, record.shift}) < 0 ||
+      record.shift > kMostUseShift)
     return std::nullopt;
   for (const UseEntry& each : record.entries) {
     if (std::min({each.weight, each.since, each.time, each.use, each.held, each.gpus,

@@ -40,6 +40,20 @@ TEST(UseLedger, OneGpuSecondCountsAtTheLongestHalfLifeAndTimeDoesNotGoBack) {
   EXPECT_EQ(ledger.use_at(entry, kLedgerSecond), 0);
 }
 
+TEST(UseLedger, AddsAnEarlierLedgerThatHasAnotherUnit) {
+  for (const auto& [own, earlier] : {std::pair(0, 10), {10, 0}}) {
+    const auto record = [](std::int64_t shift) {
+      return UseRecord{.half_life = kLedgerYear,
+                       .entries = {{.account = {}, .use = (1024 * kUseUnit) >> shift}},
+                       .shift = shift};
+    };
+    UseLedger ledger(record(own));
+    ledger.inherit(record(earlier));
+    const UseLedger stored(read_use_record(text_of_value(ledger.record())).value());
+    EXPECT_EQ(shares_at(stored, 0).at(0).recent_use, 2048);
+  }
+}
+
 TEST(UseLedger, ReadsTheStoredFormAndRefusesEachDamagedOne) {
   const std::string text =
       R"({"entries":[{"account":{"kind":"LocalQueue","name":"ml/a"},"gpuSeconds":7,"parent":{"name":"c"},"use":5}],"halfLife":9,"holders":["ml/job-x"]})";
@@ -47,7 +61,7 @@ TEST(UseLedger, ReadsTheStoredFormAndRefusesEachDamagedOne) {
   for (std::size_t size = 0; size < text.size(); ++size)
     EXPECT_FALSE(read_use_record(text.substr(0, size)));
   for (const char* bad :
-       {R"({"halfLife":-1})", R"({"entries":[{"use":-1}]})",
+       {R"({"halfLife":-1})", R"({"shift":63})", R"({"entries":[{"use":-1}]})",
         R"({"entries":[{"account":{"kind":"Team"}}]})", R"({"entries":[{"account":{"kind":9}}]})"})
     EXPECT_FALSE(read_use_record(bad)) << bad;
 }

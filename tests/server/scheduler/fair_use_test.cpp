@@ -267,5 +267,28 @@ TEST_F(ServedUse, AQueueStartsFromKueuesRecordAndKeepsItForTenHalfLivesAfterItsD
   }
 }
 
+TEST(LargeWeights, BytesOfMemoryCountInFullThroughARestart) {
+  Served served(false,
+                "admissionFairSharing: {usageHalfLifeTime: 1h, resourceWeights: {memory: 1}}\n");
+  std::vector<std::string> objects = queue_yamls(99);
+  const auto replace = [](std::string text, const std::string& old, const std::string& added) {
+    return text.insert(text.rfind(old), added);
+  };
+  objects[2] = replace(replace(objects[2], "cpu, nvidia", "memory, "), "{name: cpu",
+                       "{name: memory, nominalQuota: 1Pi}, ");
+  objects.push_back(replace(node_yaml(0), "nvidia.com/gpu:", "memory: 2Ti, "));
+  objects.push_back(job_yaml("small", 1));
+  for (const std::string& each : objects) ASSERT_EQ(served.write(each), 200) << each;
+  const auto use_after_an_hour = [&] {
+    served.now += 3'600'000'000'000;
+    return core::shares_at(*served.catalogue->use(), served.now).at(0).recent_use;
+  };
+  EXPECT_NEAR(use_after_an_hour(), 2, 1e-6);
+  served.remove(job_yaml("small", 1));
+  served.write(replace(job_yaml("large", 1), "nvidia.com/gpu: 4", "memory: 1Ti, "));
+  served.restart();
+  EXPECT_NEAR(use_after_an_hour(), std::ldexp(1, 39) + 3, 1e-2);
+}
+
 }  // namespace
 }  // namespace tessera::test
