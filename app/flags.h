@@ -50,7 +50,8 @@ struct InputFlags {
   ingest::TraceOptions trace_options;
   bool keep_fields = false;  // see Loader::keep_fields()
   ingest::Keep keep = ingest::Keep::kNothing;
-  bool like_kueue = false;  // an elastic Job with a level is an error under every profile
+  /// Under every profile, an elastic Job with a level and a pod set group with slices are errors.
+  bool like_kueue = false;
   std::optional<config::Dialect> dialect;  // in place of kinds.dialect
   bool tells_errors = true;  // If it is false, the command reports faulty objects itself.
 

@@ -287,7 +287,8 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
   const std::string profile =
       recorded && input.profile.empty() ? dump->setup.profile : input.profile;
   session.settings.named_profile = profile;
-  session.settings.kinds.elastic_topology = !input.like_kueue;
+  session.settings.kinds.elastic_topology = session.settings.kinds.grouped_slices =
+      !input.like_kueue;
   if (input.dialect) session.settings.kinds.dialect = input.dialect;
   const std::deque<config::Settings> further = other_settings(
       session.settings, others ? others(session.settings) : std::vector<config::Profile>());

@@ -38,8 +38,8 @@ struct KindSettings {
   /// this, unless the configuration asks for Kueue's dialect.
   std::optional<bool> replaces_kai;
   std::vector<KindDefaults> defaults;
-  /// No key of the file: see Settings::kind_rules().
-  bool elastic_topology = true;
+  /// These are no keys of the file: see Settings::kind_rules().
+  bool elastic_topology = true, grouped_slices = true, newer_manifests = true;
 
   /// The operator has said that KAI schedules this cluster.
   bool kai_cluster() const { return dialect.value_or(default_dialect) == Dialect::kKai; }

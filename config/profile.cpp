@@ -16,6 +16,7 @@ Profile kueue_0_19_profile() {
   profile.pod_constraints = profile.compute_domain_placement = false;
   profile.tolerated_cordons = false;
   profile.elastic_topology = profile.flavor_without_requests = false;
+  profile.newer_manifests = false;
   profile.replaced_nodes = ReplacedNodes::kFirst;
   profile.replacement_place = ReplacementPlace::kAny;
   profile.replacement_failure = ReplacementFailure::kEvict;

@@ -67,6 +67,9 @@ struct Profile {
   bool flavor_without_requests = true;
   /// An elastic Job may have a required or preferred level. Kueue refuses it.
   bool elastic_topology = true;
+  /// Manifests are read as by Kueue 0.20: a WorkloadPriorityClass can be the default, a pod set
+  /// group can have slices, and minCount can be 0.
+  bool newer_manifests = true;
   ReplacedNodes replaced_nodes = ReplacedNodes::kAll;
   ReplacementPlace replacement_place = ReplacementPlace::kSame;
   ReplacementFailure replacement_failure = ReplacementFailure::kWait;

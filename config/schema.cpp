@@ -82,6 +82,9 @@ std::vector<ProfileField> change_fields() {
   return {
       about(flag("elasticTopology", &Profile::elastic_topology),
             "An elastic Job may have a required or preferred level."),
+      about(flag("newerManifests", &Profile::newer_manifests),
+            "As in Kueue 0.20, the WorkloadPriorityClass named default is the default, a pod set "
+            "group may have slices, and minCount may be 0."),
       about(choice("replacement.nodes", &Profile::replaced_nodes, {"All", "First"}),
             "Replace any number of lost nodes and keep all ranks, or only one by Kueue's rules."),
       about(choice("replacement.prefer", &Profile::replacement_place, {"Same", "Any"}),
@@ -252,7 +255,8 @@ std::vector<const ProfileField*> differences(const Profile& a, const Profile& b)
 }
 
 bool read_alike(const Profile& a, const Profile& b) {
-  return a.elastic_topology == b.elastic_topology && a.pod_constraints == b.pod_constraints &&
+  return a.elastic_topology == b.elastic_topology && a.newer_manifests == b.newer_manifests &&
+         a.pod_constraints == b.pod_constraints &&
          (!a.pod_constraints || a.compute_domain_placement == b.compute_domain_placement);
 }
 

@@ -53,6 +53,8 @@ struct Settings {
   KindSettings kind_rules() const {
     KindSettings rules = kinds;
     rules.elastic_topology = kinds.elastic_topology && profile_for().elastic_topology;
+    rules.newer_manifests = profile_for().newer_manifests;
+    rules.grouped_slices = kinds.grouped_slices && rules.newer_manifests;
     return rules;
   }
 };

@@ -6,6 +6,7 @@
 #include "app/console/terminal.h"
 #include "app/request_check.h"
 #include "app/session.h"
+#include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/field_errors.h"
 #include "ingest/link/reference_check.h"
 #include "topology/text/wording.h"
@@ -31,13 +32,20 @@ std::string typed_error_text(const Error& error) {
   return Error{error.code, ingest::with_fault_type(error.message), error.where}.text();
 }
 
+bool refuses_grouped_slices(const Error& error) {
+  return error.where.field.find(ingest::annotation::kGroupName) != std::string::npos &&
+         error.message.find("podset-slice-") != std::string::npos;
+}
+
 int validate(const ValidateFlags& flags) {
   Messages messages = start_messages(flags.run);
   messages.write_errors_with(typed_error_text);
   ExitCode exit;
   const Session session = open_session(flags.run, flags.input, messages, exit);
   const core::Inventory& inventory = session.input->inventory;
+  bool has_grouped_slices = false;
   const auto error = [&](const Error& found) {
+    has_grouped_slices = has_grouped_slices || refuses_grouped_slices(found);
     messages.error(found);
     exit.add(Exit::kInvalid);
   };
@@ -66,6 +74,11 @@ int validate(const ValidateFlags& flags) {
   tell_not_honoured(*session.input, session.input->waiting_state, messages);
 
   for (const std::string& note : session.input->notes) messages.note(note);
+  if (has_grouped_slices) {
+    messages.note(
+        "only Kueue before 0.20 refuses slices in a pod set group: every profile except kueue-0.19 "
+        "accepts them");
+  }
 
   const std::int64_t objects = session.input->objects;
   std::string text = messages.errors() == 0

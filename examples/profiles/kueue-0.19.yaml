@@ -24,6 +24,7 @@ profiles:
   podConstraints: false             # true: resource claims, host ports and required pod affinity count
   computeDomainPlacement: false     # true: the pods of a ComputeDomain take one NVLink domain, or few
   elasticTopology: false            # true: an elastic Job may require or prefer a level
+  newerManifests: false             # true: manifests are read as by Kueue 0.20
   replacement:                      # of the lost nodes of an admitted gang
     nodes: First                    # All | First: any number, or one by Kueue's rules
     prefer: Any                     # Same | Any: the rack of the lost node first, or the best fit

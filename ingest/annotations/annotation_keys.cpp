@@ -37,7 +37,8 @@ const std::vector<std::string>& known_annotations() {
          {"kueue.x-k8s.io/pod-group-fast-admission", "kueue.x-k8s.io/pod-group-pod-index-label",
           "kueue.x-k8s.io/pod-group-serving", "kueue.x-k8s.io/pod-group-total-count",
           "kueue.x-k8s.io/retriable-in-group", "kueue.x-k8s.io/role-hash",
-          "kueue.x-k8s.io/workload"}) {
+          "kueue.x-k8s.io/workload", "kueue.x-k8s.io/pod-group-name",
+          "kueue.x-k8s.io/prebuilt-workload-name"}) {
       known.emplace_back(key);
     }
     for (const std::string_view key : kai_annotations()) known.emplace_back(key);

@@ -56,7 +56,7 @@ class AnnotationReader {
   void check_offset();
   void check_label(const Found& found);
   std::optional<Symbol> level_name(const Found& found);
-  void forbid_beside(std::string_view key, std::string_view other);
+  void forbid_beside(std::string_view key, std::string_view other, FieldErrors& errors) const;
 
   FieldReader& context_;
   const ObjectHeader& header_;
@@ -84,11 +84,12 @@ std::optional<Symbol> AnnotationReader::level_name(const Found& found) {
 }
 
 /// Refuses `key` beside `other`.
-void AnnotationReader::forbid_beside(std::string_view key, std::string_view other) {
+void AnnotationReader::forbid_beside(std::string_view key, std::string_view other,
+                                     FieldErrors& errors) const {
   const std::optional<Found> found = find(key);
   if (!found || !find(other)) return;
-  errors_.forbidden(found->at, found->field,
-                    "may not be set when '" + std::string(other) + "' is specified");
+  errors.forbidden(found->at, found->field,
+                   "may not be set when '" + std::string(other) + "' is specified");
 }
 
 /// Required wins over preferred, preferred over unconstrained.
@@ -267,8 +268,8 @@ void AnnotationReader::read_layers(const Found& found, const nlohmann::json& lis
 void AnnotationReader::read_constraints() {
   const std::optional<Found> found = find(annotation::kSliceConstraints);
   if (!found) return;
-  forbid_beside(annotation::kSliceConstraints, annotation::kSliceRequired);
-  forbid_beside(annotation::kSliceConstraints, annotation::kSliceSize);
+  forbid_beside(annotation::kSliceConstraints, annotation::kSliceRequired, errors_);
+  forbid_beside(annotation::kSliceConstraints, annotation::kSliceSize, errors_);
   if (found->text.size() > kMaxConstraintsText) {
     errors_.invalid(found->at, found->field, "is longer than 16 KiB");
     return;
@@ -295,9 +296,10 @@ void AnnotationReader::read_group() {
   if (!name.empty() && digits && name.size() <= kMaxDigits) {
     errors_.invalid(found->at, found->field, name, "must not be a number");
   }
-  forbid_beside(annotation::kGroupName, annotation::kSliceSize);
-  forbid_beside(annotation::kGroupName, annotation::kSliceRequired);
-  forbid_beside(annotation::kGroupName, annotation::kSliceConstraints);
+  FieldErrors older_rules(context_, header_, reading_.grouped_slices);
+  for (const std::string_view other :
+       {annotation::kSliceSize, annotation::kSliceRequired, annotation::kSliceConstraints})
+    forbid_beside(annotation::kGroupName, other, older_rules);
   if (find(annotation::kRequired) || find(annotation::kPreferred)) {
     reading_.group = name;
   } else {

@@ -22,6 +22,7 @@ struct TopologyReading {
   std::string group;
   std::vector<std::string> not_honoured;
   std::vector<Error> invalid;
+  std::vector<Error> grouped_slices;  // Only Kueue before 0.20 has these rules.
 };
 /// Reads metadata.annotations of a pod template. An unknown key under a known prefix gets a warning
 /// that names the nearest key. `path`: where `metadata` is ("spec.template.metadata"). `count`:

@@ -322,6 +322,11 @@ DeviceCatalog DeviceIndex::catalog() const {
   return out;
 }
 
+bool DeviceIndex::is_extended_resource(std::string_view resource) const {
+  return std::any_of(classes_.begin(), classes_.end(),
+                     [&](const auto& each) { return each.second->extended_resource == resource; });
+}
+
 void DeviceIndex::equip(topology::NodeRecord& node) const {
   const auto found = nodes_.find(node.name.str());
   if (found == nodes_.end()) return;

@@ -41,6 +41,8 @@ class DeviceIndex {
 
   DeviceCatalog catalog() const;
   bool has_slices(const std::string& node) const { return nodes_.contains(node); }
+  /// Returns true if a DeviceClass offers its devices to containers under this name.
+  bool is_extended_resource(std::string_view resource) const;
   /// Adds the resources and labels that the node has because of its slices.
   void equip(topology::NodeRecord& node) const;
   /// Returns null if there is no such ResourceClaim.

@@ -6,6 +6,9 @@
 #include <unordered_set>
 #include <utility>
 
+#include "ingest/annotations/annotation_keys.h"
+#include "ingest/drafts/native_members.h"
+
 namespace tessera::ingest {
 namespace {
 
@@ -38,8 +41,10 @@ OwnerForest::OwnerForest(const ReadContext& context) : jobs_(context.jobs), pods
   }
   std::vector<Node> parents(size);
   std::vector<std::pair<Node, Node>> moved;  // a pod, and the owner that it left
+  for (Node n = 0; n < size; ++n) parents[n] = owner_of(n);
+  if (has_native_groups_) adopt_native_groups(parents);
   for (Node n = 0; n < size; ++n) {
-    const Node owner = owner_of(n), group = named_by_labels(n, true);
+    const Node owner = parents[n], group = named_by_labels(n, true);
     parents[n] = group == kNone ? owner : group;
     if (group != kNone && owner != kNone && job(n) == nullptr) moved.emplace_back(n, owner);
   }
@@ -52,12 +57,73 @@ OwnerForest::OwnerForest(const ReadContext& context) : jobs_(context.jobs), pods
   for (const auto& [member, owner] : moved) {
     if (trees_.root(member) != trees_.root(owner)) lost_[trees_.root(owner)] = true;
   }
+  mark_jobs_of_native_groups();
   walk();
+}
+
+/// Returns the highest object at or above the node that is read as a gang.
+OwnerForest::Node OwnerForest::job_at_or_above(Node node, std::span<const Node> parents) const {
+  Node found = kNone;
+  for (int i = 0; node != kNone && i <= kMostOwners; ++i, node = parents[node]) {
+    const WorkloadKind* kind = job(node) == nullptr ? nullptr : job(node)->kind;
+    if (kind != nullptr && kind->owns == Owns::kGangs) found = node;
+  }
+  return found;
+}
+
+void OwnerForest::find_native_users(std::span<const Node> parents) {
+  for (Node node = 0; node < parents.size(); ++node) {
+    for (const std::string_view name : named_native_groups(header(node), job(node))) {
+      const Node group = find(kNativeApiGroup, "PodGroup", header(node).namespace_name, name);
+      const Node user = job_at_or_above(node, parents);
+      const bool is_live_pod = job(node) == nullptr && !pod(node).ended;
+      if (group != kNone && (user != kNone || is_live_pod)) users_[group].insert(user);
+    }
+  }
+  const auto has_finished = [&](Node user) {
+    const JobObject* own = job(user);
+    return own != nullptr && own->kind->progress != nullptr &&
+           own->kind->progress(own->root()["status"]).finished;
+  };
+  for (auto& [group, users] : users_) {
+    if (!std::all_of(users.begin(), users.end(), has_finished)) std::erase_if(users, has_finished);
+  }
+}
+
+void OwnerForest::adopt_native_groups(std::vector<Node>& parents) {
+  find_native_users(parents);
+  for (const auto& [group, users] : users_) {
+    const JobObject* only_job = users.size() == 1 ? job(*users.begin()) : nullptr;
+    const bool is_free = parents[group] == kNone && header(group).member_of.empty();
+    if (is_free && only_job != nullptr && leads_its_native_group(*only_job))
+      parents[group] = *users.begin();
+  }
+}
+
+/// In a cluster, the pods of a running job will join its PodGroup. The job must not take nodes as a
+/// gang of its own until then.
+void OwnerForest::mark_jobs_of_native_groups() {
+  for (const auto& [group, users] : users_) {
+    for (const Node user : users) {
+      const JobObject* own = job(user);
+      if (own == nullptr || trees_.root(user) == trees_.root(group)) continue;
+      if (own->header.annotation(annotation::kScheduled) == "true" &&
+          !own->kind->is_suspended(own->root()))
+        lost_[user] = true;
+    }
+  }
+}
+
+const std::set<OwnerForest::Node>& OwnerForest::users_of(Node group) const {
+  static const std::set<Node> kNobody;
+  const auto found = users_.find(group);
+  return found == users_.end() ? kNobody : found->second;
 }
 
 void OwnerForest::index(Node node) {
   const ObjectHeader& own = header(node);
   if (find(own.group, own.kind, own.namespace_name, own.name) != kNone) return;
+  has_native_groups_ = has_native_groups_ || is_native_group(own);
   if (!own.uid.empty()) by_uid_.emplace(own.uid, node);
   by_name_.emplace(name_hash(own.kind, own.namespace_name, own.name), node);
   const WorkloadKind* kind = job(node) == nullptr ? nullptr : job(node)->kind;

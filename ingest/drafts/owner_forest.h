@@ -3,9 +3,12 @@
 //
 // Built once when everything is read; the lists of the context must not change meanwhile. An owner
 // is matched by uid, else by kind, namespace and name; two uids that differ are two objects. Labels
-// bridge owners that are not in the input. A circle of owners is cut. Nothing recurses.
+// bridge owners that are not in the input. A circle of owners is cut. A PodGroup of Kubernetes
+// is below the job that stands for it (native_members.h).
 #pragma once
 
+#include <map>
+#include <set>
 #include <span>
 #include <string_view>
 #include <unordered_map>
@@ -51,11 +54,20 @@ class OwnerForest {
   }
   /// True for a root whose pods are members of a pod group outside its tree.
   bool lost_its_pods(Node root) const { return lost_[root]; }
+  bool has_native_groups() const { return has_native_groups_; }
+  /// Returns the jobs that name a PodGroup of scheduling.k8s.io, directly or through their pods.
+  /// kNone stands for pods without a job. A finished job counts only if the group has no other
+  /// user.
+  const std::set<Node>& users_of(Node group) const;
 
  private:
   void index(Node node);
   Node owner_of(Node node) const;
   Node named_by_labels(Node node, bool as_member) const;
+  Node job_at_or_above(Node node, std::span<const Node> parents) const;
+  void find_native_users(std::span<const Node> parents);
+  void adopt_native_groups(std::vector<Node>& parents);
+  void mark_jobs_of_native_groups();
   void walk();
 
   std::span<const JobObject> jobs_;
@@ -66,6 +78,8 @@ class OwnerForest {
   topology::ParentForest trees_;
   std::vector<Node> order_, begins_, sizes_;
   std::vector<bool> lost_;
+  bool has_native_groups_ = false;
+  std::map<Node, std::set<Node>> users_;
 };
 
 }  // namespace tessera::ingest

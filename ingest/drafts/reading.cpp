@@ -198,6 +198,11 @@ GangDraft& Reading::add_gang(const SharedShape& shape, PodSpan members, std::str
   gang.dialect = dialect;
   gang.shape = shape;
   gang.invalid = findings.invalid;
+  gang.held_by = native_terms.held_by;
+  gang.priority_class = native_terms.priority_class;
+  gang.priority = native_terms.priority;
+  gang.never_preempts = native_terms.never_preempts;
+  gang.keeps_surplus = native_terms.keeps_surplus;
   if (members.empty()) return gang;
   LeafFinder finder(*this, *shape);
   for (const PodObject* pod : members)

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -49,6 +50,29 @@ enum class Handoff : std::uint8_t {
   kQueueLast,   // all, but a queue that their pods name comes first
   kAsDefaults,  // the same, and their PodGroups do not carry them
   kWithoutLabels,
+};
+
+/// Some roles that kube-scheduler treats as one group of the gang API of Kubernetes.
+struct NativeGroup {
+  enum class Source : std::uint8_t {
+    kFieldOfJob,
+    kFieldOfSet,  // Without a policy, the group of a JobSet needs all its pods.
+    kOwnObject,
+    kSharedObject,  // Other jobs or pods name this PodGroup too.
+  };
+
+  Cursor spec;
+  std::set<std::size_t> roles;  // If it is empty, the group has all roles.
+  Source source = Source::kFieldOfJob;
+  std::string name = "scheduling";
+};
+
+/// What such groups say about the whole gang. GangDraft describes the members.
+struct NativeTerms {
+  std::string held_by, priority_class;
+  std::optional<std::int64_t> priority;
+  std::optional<bool> never_preempts;
+  bool keeps_surplus = false;
 };
 
 /// By role, rank and name.
@@ -114,6 +138,8 @@ class Reading {
   std::vector<RefusedPod> refused;
   std::vector<Error> kueue_refusals;
   std::vector<std::string> not_honoured;
+  std::vector<NativeGroup> native_groups;  // A rule adds them, and finish_shape() takes them.
+  NativeTerms native_terms;
 };
 
 }  // namespace tessera::ingest

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/drafts/roles.h"
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <utility>
@@ -25,6 +26,9 @@ PodRole& take_role(Reading& in, GangShape& shape, PodSetReading read) {
   role.priority_class = std::move(read.spec.priority_class);
   for (std::string& phrase : read.spec.not_honoured) in.not_honoured.push_back(std::move(phrase));
   if (!in.kai()) {
+    if (!in.input.settings.grouped_slices)
+      read.invalid.insert(read.invalid.end(), read.grouped_slices.begin(),
+                          read.grouped_slices.end());
     for (Error& fault : read.invalid) in.findings.invalid.push_back(std::move(fault));
     return role;
   }
@@ -207,6 +211,21 @@ void check_pod_set_groups(Reading& in, const GangShape& shape) {
       }
     }
   }
+}
+
+std::int64_t checked_minimum(const Cursor& field, std::int64_t least, std::int64_t count) {
+  if (least > count)
+    field.invalid("the minimum " + std::to_string(least) + " is more than the " +
+                  std::to_string(count) + " that there are");
+  return std::min(least, count);
+}
+
+std::int64_t least_pods(const GroupDraft& group) {
+  std::int64_t sum = 0;
+  for (std::int64_t i = 0; i < std::min(group.children_needed(), std::ssize(group.children)); ++i) {
+    sum += least_pods(group.children[static_cast<std::size_t>(i)]);
+  }
+  return std::max(sum, group.min_pods);
 }
 
 }  // namespace tessera::ingest

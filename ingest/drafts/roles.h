@@ -53,4 +53,10 @@ reader::Value merged(Reading& in, reader::Value base, reader::Value patch, bool 
 /// ask for the same topology.
 void check_pod_set_groups(Reading& in, const GangShape& shape);
 
+/// `least`, unless it is more than `count`: that is Invalid at `field`.
+std::int64_t checked_minimum(const Cursor& field, std::int64_t least, std::int64_t count);
+
+/// Pods that a group needs at least.
+std::int64_t least_pods(const GroupDraft& group);
+
 }  // namespace tessera::ingest

@@ -7,6 +7,7 @@
 #include <unordered_set>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/drafts/native_groups.h"
 #include "ingest/drafts/tree_annotations.h"
 #include "ingest/drafts/volcano_requests.h"
 #include "ingest/fields/api_names.h"
@@ -101,21 +102,6 @@ GroupDraft& make_root_leaf(GangShape& shape) {
   return shape.root;
 }
 
-std::int64_t checked_minimum(const Cursor& field, std::int64_t least, std::int64_t count) {
-  if (least > count)
-    field.invalid("the minimum " + std::to_string(least) + " is more than the " +
-                  std::to_string(count) + " that there are");
-  return std::min(least, count);
-}
-
-std::int64_t least_pods(const GroupDraft& group) {
-  std::int64_t sum = 0;
-  for (std::int64_t i = 0; i < std::min(group.children_needed(), std::ssize(group.children)); ++i) {
-    sum += least_pods(group.children[static_cast<std::size_t>(i)]);
-  }
-  return std::max(sum, group.min_pods);
-}
-
 std::optional<solver::IndexRule> leaf_index(const PodRole& role, const GroupDraft& leaf) {
   std::optional<solver::IndexRule> rule = role.pods.index;
   if (!rule || leaf.count == role.pods.count) return rule;
@@ -175,6 +161,7 @@ SharedShape finish_shape(Reading& in, GangShape shape, bool segments) {
   if (segments && in.kai()) segment_leaves(in, shape, shape.root, groups);
   if (in.findings.invalid.empty()) add_volcano_requests(in, shape, least_pods(shape.root));
   if (in.findings.invalid.empty()) add_dialect_constraints(in, shape);
+  if (in.findings.invalid.empty()) add_native_groups(in, shape);
   name_groups(shape.root);
   if (in.findings.invalid.empty()) annotate_tree(in, shape);
   checked_replicas(in.root["spec"], 1, shape);

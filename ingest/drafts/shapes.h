@@ -23,12 +23,6 @@ GroupDraft& add_leaf(GangShape& shape);
 /// The only role is the whole gang.
 GroupDraft& make_root_leaf(GangShape& shape);
 
-/// `least`, unless it is more than `count`: that is Invalid at `field`.
-std::int64_t checked_minimum(const Cursor& field, std::int64_t least, std::int64_t count);
-
-/// Pods that a group needs at least.
-std::int64_t least_pods(const GroupDraft& group);
-
 /// The rule that gives the ranks inside a leaf; nothing if one label cannot.
 std::optional<solver::IndexRule> leaf_index(const PodRole& role, const GroupDraft& leaf);
 

@@ -21,15 +21,15 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
           volumeAttributesClassName volumeMode volumeName)"},
     {"claimTemplate", "metadata{@metadata} spec{@claimSpec}"},
     {"container", R"(
-          args command env[@env] envFrom[configMapRef{name optional} prefix secretRef{name
-          optional}] image imagePullPolicy lifecycle{@lifecycle} livenessProbe{@probe} name
-          ports[containerPort hostIP hostPort name protocol] readinessProbe{@probe}
-          resizePolicy[resourceName restartPolicy] resources{@resources} restartPolicy
-          restartPolicyRules[action exitCodes{operator values}] securityContext{@securityContext}
-          startupProbe{@probe} stdin stdinOnce targetContainerName terminationMessagePath
-          terminationMessagePolicy tty volumeDevices[devicePath name]
-          volumeMounts[bindMountOptions mountPath mountPropagation name readOnly recursiveReadOnly
-          subPath subPathExpr] workingDir)"},
+          -args -command -env[@env] -envFrom[configMapRef{name optional} prefix secretRef{name
+          optional}] -image -imagePullPolicy -lifecycle{@lifecycle} -livenessProbe{@probe} +name
+          +ports[+containerPort +hostIP +hostPort -name +protocol] -readinessProbe{@probe}
+          -resizePolicy[resourceName restartPolicy] *resources{@resources} +restartPolicy
+          +restartPolicyRules[+action -exitCodes{operator values}]
+          -securityContext{@securityContext} -startupProbe{@probe} -stdin -stdinOnce
+          -targetContainerName -terminationMessagePath -terminationMessagePolicy -tty
+          -volumeDevices[devicePath name] +volumeMounts[+bindMountOptions -mountPath
+          -mountPropagation -name -readOnly -recursiveReadOnly -subPath -subPathExpr] -workingDir)"},
     {"containerState", R"(
           running{startedAt} terminated{containerID exitCode finishedAt message reason signal
           startedAt} waiting{message reason})"},
@@ -47,14 +47,12 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
           name optional}})"},
     {"httpGet", "host httpHeaders[name value] path port protocol scheme"},
     {"jobSpec", R"(
-          activeDeadlineSeconds backoffLimit backoffLimitPerIndex completionMode completions
-          managedBy manualSelector maxFailedIndexes parallelism podFailurePolicy{rules[action
+          +activeDeadlineSeconds -backoffLimit -backoffLimitPerIndex +completionMode +completions
+          +managedBy -manualSelector -maxFailedIndexes +parallelism -podFailurePolicy{rules[action
           onExitCodes{containerName operator values} onPodConditions[status type]]}
-          podReplacementPolicy scheduling{disruptionMode{all single} resourceClaims[name
-          resourceClaimName resourceClaimTemplateName] schedulingConstraints{topology[key]}
-          schedulingPolicy{basic gang{minCount}}} schedulingPolicy selector{@selector}
-          successPolicy{rules[succeededCount succeededIndexes]} suspend template{@podTemplate}
-          ttlSecondsAfterFinished)"},
+          -podReplacementPolicy *scheduling{@nativeTerms} !schedulingPolicy -selector{@selector}
+          -successPolicy{rules[succeededCount succeededIndexes]} +suspend +template{@podTemplate}
+          -ttlSecondsAfterFinished)"},
     {"jobStatus", R"(
           active completedIndexes completionTime conditions[lastProbeTime lastTransitionTime
           message reason status type] failed failedIndexes ready startTime succeeded terminating
@@ -67,6 +65,13 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
           finalizers generateName generation labels=labels managedFields[apiVersion fieldsType fieldsV1
           manager operation subresource time] name namespace ownerReferences[apiVersion
           blockOwnerDeletion controller kind name uid] resourceVersion selfLink uid)"},
+    {"nativeGroup", R"(
+          @nativeTerms +parentCompositePodGroupName -podGroupTemplateRef +preemptionPolicy +priority
+          +priorityClassName -workloadRef)"},
+    {"nativeTerms", R"(
+          *disruptionMode{all single} !resourceClaims[name resourceClaimName
+          resourceClaimTemplateName] *schedulingConstraints{topology[key]
+          topologyConstraints[topologyKey]} *schedulingPolicy{basic gang{minCount minGroupCount}})"},
     {"nodeInfo", R"(
           architecture bootID containerRuntimeVersion kernelVersion kubeProxyVersion
           kubeletVersion machineID operatingSystem osImage runningInUserNamespace swap{capacity}
@@ -91,21 +96,21 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
           seccompProfile{localhostProfile type} supplementalGroups supplementalGroupsPolicy
           sysctls[name value] windowsOptions{@windows})"},
     {"podSpec", R"(
-          activeDeadlineSeconds affinity{@affinity} automountServiceAccountToken
-          containers[@container] deprecatedServiceAccount dnsConfig{nameservers options[name
-          value] searches} dnsPolicy enableServiceLinks ephemeralContainers[@container]
-          evictionResponders[name priority] hostAliases[hostnames ip] hostIPC hostNetwork hostPID
-          hostUsers hostname hostnameOverride imagePullSecrets[name] initContainers[@container]
-          nodeName nodeSelector=labels os{name} overhead preemptionPolicy priority priorityClassName
-          readinessGates[conditionType] resourceClaims[name resourceClaimName
-          resourceClaimTemplateName source{resourceClaimName resourceClaimTemplateName}]
-          resources{@resources} restartPolicy runtimeClassName schedulerName schedulingGates[name]
-          schedulingGroup{podGroupName} securityContext{@podSecurityContext} serviceAccount
-          serviceAccountName setHostnameAsFQDN shareProcessNamespace subdomain
-          terminationGracePeriodSeconds tolerations[@toleration]
-          topologySpreadConstraints[labelSelector{@selector} matchLabelKeys maxSkew minDomains
-          nodeAffinityPolicy nodeTaintsPolicy topologyKey whenUnsatisfiable] volumes[@volume]
-          workloadRef{name podGroup podGroupReplicaKey})"},
+          -activeDeadlineSeconds *affinity{@affinity} -automountServiceAccountToken
+          +containers[@container] -deprecatedServiceAccount -dnsConfig{nameservers options[name
+          value] searches} -dnsPolicy -enableServiceLinks -ephemeralContainers[@container]
+          -evictionResponders[name priority] -hostAliases[hostnames ip] -hostIPC +hostNetwork
+          -hostPID +hostUsers -hostname -hostnameOverride -imagePullSecrets[name]
+          +initContainers[@container] +nodeName +nodeSelector=labels -os{name} +overhead
+          +preemptionPolicy +priority +priorityClassName -readinessGates[conditionType]
+          *resourceClaims[name resourceClaimName resourceClaimTemplateName source{resourceClaimName
+          resourceClaimTemplateName}] *resources{@resources} -restartPolicy +runtimeClassName
+          +schedulerName *schedulingGates[name] *schedulingGroup{podGroupName}
+          -securityContext{@podSecurityContext} -serviceAccount -serviceAccountName
+          -setHostnameAsFQDN -shareProcessNamespace -subdomain +terminationGracePeriodSeconds
+          *tolerations[@toleration] !topologySpreadConstraints[labelSelector{@selector}
+          matchLabelKeys maxSkew minDomains nodeAffinityPolicy nodeTaintsPolicy topologyKey
+          whenUnsatisfiable] +volumes[@volume] *workloadRef{name podGroup podGroupReplicaKey})"},
     {"podStatus", R"(
           allocatedResources conditions[lastProbeTime lastTransitionTime message
           observedGeneration reason status type] containerStatuses[@containerStatus]
@@ -147,26 +152,27 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
     {"taint", "effect key timeAdded value"},
     {"toleration", "effect key operator tolerationSeconds value"},
     {"volume", R"(
-          awsElasticBlockStore{fsType partition readOnly volumeID} azureDisk{cachingMode diskName
-          diskURI fsType kind readOnly} azureFile{readOnly secretName shareName} cephfs{monitors
-          path readOnly secretFile secretRef{name} user} cinder{fsType readOnly secretRef{name}
-          volumeID} configMap{defaultMode defaultUser items[@keyToPath] name optional} csi{driver
-          fsType nodePublishSecretRef{name} readOnly volumeAttributes} downwardAPI{defaultMode
-          defaultUser items[@downwardFile]} emptyDir{medium mode sizeLimit}
-          ephemeral{volumeClaimTemplate{@claimTemplate}} fc{fsType lun readOnly targetWWNs wwids}
-          flexVolume{driver fsType options readOnly secretRef{name}} flocker{datasetName
-          datasetUUID} gcePersistentDisk{fsType partition pdName readOnly} gitRepo{directory
-          repository revision} glusterfs{endpoints path readOnly} hostPath{path type}
-          image{pullPolicy reference} iscsi{chapAuthDiscovery chapAuthSession fsType initiatorName
-          iqn iscsiInterface lun portals readOnly secretRef{name} targetPortal} name nfs{path
-          readOnly server} persistentVolumeClaim{claimName readOnly} photonPersistentDisk{fsType
-          pdID} portworxVolume{fsType readOnly volumeID} projected{defaultMode defaultUser
-          sources[@projection]} quobyte{group readOnly registry tenant user volume} rbd{fsType
-          image keyring monitors pool readOnly secretRef{name} user} scaleIO{fsType gateway
+          -awsElasticBlockStore{fsType partition readOnly volumeID} -azureDisk{cachingMode
+          diskName diskURI fsType kind readOnly} -azureFile{readOnly secretName shareName}
+          -cephfs{monitors path readOnly secretFile secretRef{name} user} -cinder{fsType
+          readOnly secretRef{name} volumeID} -configMap{defaultMode defaultUser
+          items[@keyToPath] name optional} -csi{driver fsType nodePublishSecretRef{name}
+          readOnly volumeAttributes} -downwardAPI{defaultMode defaultUser items[@downwardFile]}
+          -emptyDir{medium mode sizeLimit} *ephemeral{volumeClaimTemplate{@claimTemplate}}
+          -fc{fsType lun readOnly targetWWNs wwids} -flexVolume{driver fsType options readOnly
+          secretRef{name}} -flocker{datasetName datasetUUID} -gcePersistentDisk{fsType partition
+          pdName readOnly} -gitRepo{directory repository revision} -glusterfs{endpoints path
+          readOnly} -hostPath{path type} -image{pullPolicy reference} -iscsi{chapAuthDiscovery
+          chapAuthSession fsType initiatorName iqn iscsiInterface lun portals readOnly
+          secretRef{name} targetPortal} +name -nfs{path readOnly server}
+          *persistentVolumeClaim{claimName readOnly} -photonPersistentDisk{fsType pdID}
+          -portworxVolume{fsType readOnly volumeID} -projected{defaultMode defaultUser
+          sources[@projection]} -quobyte{group readOnly registry tenant user volume} -rbd{fsType
+          image keyring monitors pool readOnly secretRef{name} user} -scaleIO{fsType gateway
           protectionDomain readOnly secretRef{name} sslEnabled storageMode storagePool system
-          volumeName} secret{defaultMode defaultUser items[@keyToPath] optional secretName}
-          storageos{fsType readOnly secretRef{name} volumeName volumeNamespace}
-          vsphereVolume{fsType storagePolicyID storagePolicyName volumePath})"},
+          volumeName} -secret{defaultMode defaultUser items[@keyToPath] optional secretName}
+          -storageos{fsType readOnly secretRef{name} volumeName volumeNamespace}
+          -vsphereVolume{fsType storagePolicyID storagePolicyName volumePath})"},
     {"windows", "gmsaCredentialSpec gmsaCredentialSpecName hostProcess runAsUserName"},
 };
 

@@ -26,7 +26,16 @@ const KindTable kTables[] = {
         scheduling{nodeSelector=labels tolerations[@toleration]} status)"},
     {"resource.nvidia.com", "ComputeDomain", R"(@object
         spec{channel{allocationMode resourceClaimTemplate{name}} numNodes} status)"},
-    {"resource.k8s.io", "ResourceClaim", "@object spec{@deviceClaim} status"},
+    {"resource.k8s.io", "ResourceClaim", R"(@object spec{@deviceClaim}
+        status{
+          +allocation{
+            -allocationTimestamp *nodeSelector
+            +devices{
+              -config
+              +results[
+                +adminAccess +bindingConditions -bindingFailureConditions -consumedCapacity +device
+                +driver +pool +request -shareID -skipNodeOperations -tolerations]}}
+          -devices *reservedFor})"},
     {"resource.k8s.io", "ResourceClaimTemplate",
      "@object spec{metadata spec{@deviceClaim}} status"},
     {"resource.k8s.io", "DeviceTaintRule",
@@ -35,9 +44,9 @@ const KindTable kTables[] = {
      "@object spec{config extendedResourceName selectors[cel{expression}]} status"},
     {"resource.k8s.io", "ResourceSlice", R"(@object status
         spec{
-          allNodes devices[basic{@device} name @device] driver nodeName nodeSelector
-          partitionTypeAttribute perDeviceNodeSelection pool{generation name resourceSliceCount}
-          sharedCounters[counters name] skipNodeOperations})"},
+          !allNodes +devices[+basic{@device} +name @device] +driver +nodeName !nodeSelector
+          -partitionTypeAttribute !perDeviceNodeSelection *pool{generation name resourceSliceCount}
+          *sharedCounters[counters name] -skipNodeOperations})"},
     {"scheduling.k8s.io", "PriorityClass",
      "@object description globalDefault preemptionPolicy value status"},
     {kKueueGroup, "Workload", R"(@object
@@ -126,19 +135,19 @@ FieldTree::Groups all_groups() {
   FieldTree::Groups groups = field_groups();
   groups.insert({
       {"device", R"(
-          allNodes allowMultipleAllocations attributes bindingConditions bindingFailureConditions
-          bindsToNode capacity consumesCounters[counterSet counters] nodeAllocatableResources
-          nodeName nodeSelector taints[@taint])"},
+          !allNodes +allowMultipleAllocations +attributes +bindingConditions
+          -bindingFailureConditions -bindsToNode +capacity *consumesCounters[counterSet counters]
+          !nodeAllocatableResources !nodeName !nodeSelector *taints[@taint])"},
       {"deviceClaim", R"(
-          devices{
-            config[opaque{driver parameters} requests]
-            constraints[distinctAttribute matchAttribute requests]
+          *devices{
+            -config[opaque{driver parameters} requests]
+            !constraints[distinctAttribute matchAttribute requests]
             requests[
-              adminAccess exactly{adminAccess @deviceRequest} firstAvailable[name @deviceRequest]
+              adminAccess exactly{adminAccess @deviceRequest} !firstAvailable[name @deviceRequest]
               name @deviceRequest]})"},
       {"deviceRequest", R"(
-          allocationMode capacity{requests} count deviceClassName selectors[cel{expression}]
-          tolerations[@toleration])"},
+          allocationMode !capacity{requests} count deviceClassName selectors[cel{expression}]
+          !tolerations[@toleration])"},
       {"kaiLevels", "preferredTopologyLevel requiredTopologyLevel topology"},
       {"kaiQuota", "limit overQuotaWeight quota"},
       {"quotas", R"(

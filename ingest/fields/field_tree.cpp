@@ -42,16 +42,17 @@ class FieldTree::Parser {
  public:
   Parser(std::string_view text, const Groups& groups) : left_(text), groups_(groups) {}
 
-  /// Reads fields up to `end` ('\0': the end of the text) into `tree`.
-  void read(FieldTree& tree, char end) {
+  /// Reads fields up to `end` ('\0': the end of the text) into `tree`, which is below a field of
+  /// the class `above`.
+  void read(FieldTree& tree, char end, Use above) {
     for (;;) {
       skip_blanks();
       if (left_.empty() || left_[0] == end) break;
       if (take('@')) {
         const auto group = groups_.find(take_name());
-        if (group != groups_.end()) Parser(group->second, groups_).read(tree, '\0');
+        if (group != groups_.end()) Parser(group->second, groups_).read(tree, '\0', above);
       } else {
-        read_field(tree);
+        read_field(tree, above);
       }
     }
     take(end);
@@ -60,8 +61,20 @@ class FieldTree::Parser {
   }
 
  private:
-  void read_field(FieldTree& tree) {
+  Use take_use(Use above) {
+    Use own = above == Use::kHonored ? Use::kUnclassified : above;
+    for (const auto& [mark, use] : {std::pair('+', Use::kHonored),
+                                    {'*', Use::kHonoredWhole},
+                                    {'-', Use::kWithoutEffect},
+                                    {'!', Use::kWarned}}) {
+      if (take(mark)) own = use;
+    }
+    return above == Use::kWithoutEffect || above == Use::kWarned ? above : own;
+  }
+
+  void read_field(FieldTree& tree, Use above) {
     Field field;
+    field.use = take_use(above);
     field.name = take_name();
     if (field.name.empty()) return left_.remove_prefix(1);  // a stray bracket
     field.list = take('[');
@@ -69,7 +82,8 @@ class FieldTree::Parser {
       field.keys = take_name() == "labels" ? Keys::kLabels : Keys::kAnnotations;
     } else if (field.list || take('{')) {
       auto below = std::make_unique<FieldTree>();
-      read(*below, field.list ? ']' : '}');
+      below->is_strict_ = tree.is_strict_ || field.use == Use::kHonoredWhole;
+      read(*below, field.list ? ']' : '}', field.use);
       field.below = std::move(below);
     }
     tree.fields_.push_back(std::move(field));
@@ -97,7 +111,7 @@ class FieldTree::Parser {
 
 FieldTree FieldTree::parse(std::string_view text, const Groups& groups) {
   FieldTree tree;
-  Parser(text, groups).read(tree, '\0');
+  Parser(text, groups).read(tree, '\0', Use::kUnclassified);
   return tree;
 }
 
@@ -212,7 +226,7 @@ void FieldCheck::tell_names(const Object& object, Value at, const Step* path,
 
 void FieldCheck::tell(const Object& object, const FieldTree& tree, Value at, const Step* path) {
   const std::string near = nearest(at.key(), tree.names());
-  if (near.empty() && object.from_server) return;
+  if (near.empty() && object.from_server && !tree.is_strict()) return;
   ++findings_;
   std::int64_t& told = told_[object.header.kind + " " + path->text(false)];
   if (++told > kObjectsNamed) return;

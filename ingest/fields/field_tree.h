@@ -25,11 +25,21 @@ class FieldTree {
   /// What the free keys of a map are.
   enum class Keys : std::uint8_t { kFree, kLabels, kAnnotations };
 
+  /// What Tessera does with a field.
+  enum class Use : std::uint8_t {
+    kUnclassified,
+    kHonored,       // Each field below it has a class of its own.
+    kHonoredWhole,  // An unknown key below it always gets a warning.
+    kWithoutEffect,
+    kWarned,  // Its reader warns that it is not honored.
+  };
+
   struct Field {
     std::string_view name;
     std::unique_ptr<const FieldTree> below;  // null: not judged
     bool list = false;                       // `below` describes the items of a list
     Keys keys = Keys::kFree;                 // without `below`
+    Use use = Use::kUnclassified;
   };
 
   /// Groups of fields that several tables share, by name.
@@ -37,17 +47,21 @@ class FieldTree {
 
   /// Reads a table: field names in any order, each with what is below it: `a` (not judged), `a{b
   /// c}` (a map), `a[b c]` (a list of maps), `a=labels` or `a=annotations` (a map with free keys).
-  /// `@x` stands for the fields of group x. The texts
-  /// outlive the tree. Tests check that the tables are well formed.
+  /// `@x` stands for the fields of group x. A name may have the mark of its Use in front: `+`, `*`,
+  /// `-` or `!`. Below `*`, a field without a mark is honored too. Below `-` and `!`, all fields
+  /// have that class. The texts outlive the tree. Tests check that the tables are well formed.
   static FieldTree parse(std::string_view text, const Groups& groups);
 
   const std::vector<Field>& fields() const { return fields_; }  // by name
   std::vector<std::string> names() const;
+  /// Returns true for the fields below one that is honored as a whole.
+  bool is_strict() const { return is_strict_; }
 
  private:
   class Parser;
 
   std::vector<Field> fields_;
+  bool is_strict_ = false;
 };
 
 class FieldCheck {
@@ -56,9 +70,9 @@ class FieldCheck {
 
   /// Warns of fields of the object that are not in the tree, and adds to the name faults what is
   /// wrong with labels and annotations. In an object that an API server gave out (it has a
-  /// resourceVersion) a field counts only if a known name is near, since the server knows newer
-  /// fields than the tree; names and status are not looked at, since the server has made them.
-  /// Without a tree nothing is judged.
+  /// resourceVersion) a field outside strict trees counts only if a known name is near, since the
+  /// server knows newer fields than the tree; names and status are not looked at, since the server
+  /// has made them. Without a tree nothing is judged.
   void check(const FieldTree* tree, const ObjectHeader& header, reader::Value root);
 
   /// Counts what was not told: of each field only the first objects are named.

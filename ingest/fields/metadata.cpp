@@ -76,6 +76,15 @@ void check_names(FieldReader& context, const ObjectHeader& header, Value metadat
   }
 }
 
+/// Since Kueue 0.18, these two names may be annotations, which take precedence over the labels.
+void take_identifiers_from_annotations(ObjectHeader& header) {
+  for (const char* key :
+       {"kueue.x-k8s.io/pod-group-name", "kueue.x-k8s.io/prebuilt-workload-name"}) {
+    if (const std::string_view name = header.annotation(key); !name.empty())
+      header.labels[key] = name;
+  }
+}
+
 }  // namespace
 
 std::string invented_name(const std::string& prefix, const Where& where) {
@@ -136,6 +145,7 @@ bool read_metadata(FieldReader& context, ObjectHeader& header, Value root, bool 
     header.deleted = !metadata["deletionTimestamp"].text().empty();
     header.labels = read_texts(context, header, metadata, "labels");
     header.annotations = read_texts(context, header, metadata, "annotations");
+    take_identifiers_from_annotations(header);
     header.owners = read_owners(context, header, metadata);
     header.member_of = core_pod_group(root["spec"]);
   }

@@ -158,6 +158,20 @@ void set_queue_and_class(const GangDraft& gang, core::Workload& workload) {
   if (workload.queue.empty()) workload.queue = gang.queue;
 }
 
+/// Kueue gives the default queue to new jobs. So a job that another scheduler runs or will run does
+/// not get it.
+bool takes_default_queue(const ReadContext& context, const GangDraft& gang) {
+  if (!has_default_queue(context.inventory, gang.header->namespace_name)) return false;
+  bool runs = gang.progress.running;
+  for (const GangMember& each : gang.members) {
+    if (!kai_queue_of(each.pod->header).empty()) return false;
+    runs = runs || !each.pod->record.node.empty();
+  }
+  const bool is_left_alone =
+      context.expects_pods || gang.header->annotation(annotation::kScheduled) == "false";
+  return is_managed(gang) || (!runs && !is_left_alone);
+}
+
 GroupDraft draft_of_group(const solver::Gang& gang, std::uint32_t g, GangShape& shape) {
   const solver::GangGroup& group = gang.groups[g];
   GroupDraft draft;
@@ -186,7 +200,8 @@ GroupDraft draft_of_group(const solver::Gang& gang, std::uint32_t g, GangShape& 
 
 }  // namespace
 
-DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang) {
+DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang,
+                                  const config::KindSettings& settings) {
   DraftedWorkload out{start_workload(*gang.header)};
   core::Workload& workload = out.workload;
   workload.origin = gang.origin;
@@ -197,6 +212,8 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang) {
   workload.keeps_surplus = gang.keeps_surplus;
   workload.status.finished = gang.progress.finished;
   set_queue_and_class(gang, workload);
+  if (workload.queue.empty() && !settings.kai_cluster() && takes_default_queue(context, gang))
+    workload.queue = kDefaultName;
   const GangShape& shape = *gang.shape;
   if (!gang.invalid.empty() || (is_flat(shape) && !gang.members_only)) {
     workload.invalid = gang.invalid;

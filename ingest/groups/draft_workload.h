@@ -16,7 +16,8 @@ struct DraftedWorkload {
 };
 
 /// Adds to `gang.invalid` what is wrong with its levels.
-DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang);
+DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang,
+                                  const config::KindSettings& settings);
 
 /// The shape of a gang that was read from a Workload or a PodGroup of KAI.
 SharedShape shape_of_workload(const core::Workload& workload);

@@ -78,8 +78,12 @@ class PodSetNames {
 /// Adds pods, in the order in which they come, to the pod sets of one leaf.
 class LeafFiller {
  public:
-  LeafFiller(core::Workload& workload, PodSetNames& names, const std::string& leaf)
-      : workload_(workload), names_(names), leaf_(leaf), first_(workload.gang.pod_sets.size()) {}
+  LeafFiller(core::Workload& workload, PodSetNames& names, std::uint32_t leaf)
+      : workload_(workload),
+        names_(names),
+        number_(leaf),
+        leaf_(workload.gang.groups[leaf].name),
+        first_(workload.gang.pod_sets.size()) {}
 
   void add(const PodObject& pod) {
     const PodSpecReading& own = pod.asked->spec;
@@ -106,17 +110,26 @@ class LeafFiller {
   }
 
  private:
+  bool is_required_by_groups(const solver::TopologyRequest& topology) const {
+    if (!topology.required || !topology.layers.empty()) return false;
+    const std::vector<solver::GangGroup>& groups = workload_.gang.groups;
+    std::uint32_t at = number_;
+    while (at != 0 && groups[at].topology.required != topology.required) at = groups[at].parent;
+    return groups[at].topology.required == topology.required;
+  }
+
   void tell_not_honoured(const PodSpecReading& own, const solver::TopologyRequest& topology) {
     for (const std::string& phrase : own.not_honoured) {
       if (!is_said_by_group(phrase)) add_not_honoured(workload_, phrase);
     }
-    if (topology.explicit_request()) {
+    if (topology.explicit_request() && !is_required_by_groups(topology)) {
       add_not_honoured(workload_, "topology annotations of Kueue on pods of a PodGroup");
     }
   }
 
   core::Workload& workload_;
   PodSetNames& names_;
+  const std::uint32_t number_;
   const std::string leaf_;
   const std::size_t first_;
   std::map<std::pair<std::uint32_t, std::string>, std::size_t> by_size_;  // position of the pod set
@@ -137,7 +150,7 @@ void fill_leaves(ReadContext& context, const std::vector<GangPod>& pods, core::W
   std::size_t next = 0;
   for (std::uint32_t i = 0; i < groups.size(); ++i) {
     groups[i].pods_begin = static_cast<std::uint32_t>(workload.gang.pod_sets.size());
-    LeafFiller filler(workload, names, groups[i].name);
+    LeafFiller filler(workload, names, i);
     for (; next < order.size() && pods[order[next]].leaf == i; ++next) {
       const PodObject& pod = *pods[order[next]].pod;
       if (workload.queue.empty()) {

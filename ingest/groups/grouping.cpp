@@ -6,6 +6,7 @@
 #include <span>
 #include <tuple>
 
+#include "ingest/drafts/native_groups.h"
 #include "ingest/drafts/shapes.h"
 #include "ingest/drafts/tree_annotations.h"
 #include "ingest/groups/controllers.h"
@@ -223,7 +224,7 @@ void Grouper::default_rule(Reading& in) const {
 }
 
 void Grouper::read(Head head, const WorkloadKind* kind, PodList pods) {
-  head.header = &header_of(head);
+  head.header = &with_shared_labels(input_, head.node, header_of(head));
   if ((head.rest_only && pods.empty()) || apply_documents(head, kind, pods, false)) return;
   if (const ResourceInterface* document = built_in_.of(head.node)) {
     Reading in(input_, head.node, *head.header, kind, Dialect::kKai);

@@ -7,7 +7,6 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_text.h"
-#include "ingest/kinds/core_pod_group.h"
 #include "ingest/objects/job_parts.h"
 #include "topology/nodes/integer.h"
 
@@ -91,17 +90,16 @@ void read_job_spec(Reading& in, const Cursor& spec) {
   }
   const Cursor scheduling = spec.map("scheduling"),
                gang = scheduling.map("schedulingPolicy").map("gang");
-  all.topology = core_constraint(in, scheduling);
+  if (scheduling) in.native_groups.push_back({scheduling, {}});
   if (gang) {
     const std::int64_t least = gang["minCount"].number(1).value_or(all.count);
-    all.min_pods = checked_minimum(gang["minCount"], least, all.count);
+    all.min_pods = std::max(checked_minimum(gang["minCount"], least, all.count),
+                            role.pods.min_count.value_or(0));
   }
-  note_group_claims(in, scheduling);
   shape.describe = [](const core::Origin& origin, ExpectedPod& pod) {
     pod.labels["batch.kubernetes.io/job-name"] = origin.name;
   };
-  in.add_gang(finish_shape(in, std::move(shape)), pods).keeps_surplus =
-      is_disrupted_as_whole(scheduling);
+  in.add_gang(finish_shape(in, std::move(shape)), pods);
 }
 
 /// Its Jobs are the workloads. Without any, a request means the Job that it will make.

@@ -1,19 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 // The pod groups of Kubernetes (scheduling.k8s.io) and of its coscheduling plugin. Their pods are
 // those of the input; a CompositePodGroup is a group of groups.
-#include "ingest/kinds/core_pod_group.h"
-
 #include <algorithm>
 #include <map>
 
 #include "ingest/annotations/foreign_requests.h"
-#include "ingest/objects/pod_needs.h"
+#include "ingest/drafts/native_groups.h"
+#include "ingest/drafts/native_members.h"
+#include "ingest/drafts/shapes.h"
+#include "ingest/fields/field_text.h"
 #include "ingest/workloads/pod_group.h"
 
 namespace tessera::ingest {
 namespace {
 
-constexpr std::string_view kCoreGroup = "scheduling.k8s.io";
+/// A level that any pod requires holds for the whole group, which has only one leaf.
+void require_levels_of_pods(Reading& in, OwnerForest::Node node, GroupDraft& group) {
+  const OwnerForest& owners = in.input.owners;
+  std::map<std::string_view, const ObjectHeader*> levels;
+  for (const OwnerForest::Node child : owners.trees().children(node)) {
+    const ObjectHeader& pod = owners.header(child);
+    if (owners.job(child) != nullptr || owners.pod(child).ended) continue;
+    const ObjectHeader*& first = levels[pod.annotation(annotation::kRequired)];
+    if (first == nullptr || pod.name < first->name) first = &pod;
+  }
+  for (const auto& [level, pod] : levels) {
+    Cursor asked(in.findings, *pod, {}, member("metadata.annotations", annotation::kRequired));
+    asked.inherited = level;
+    require_level(group, constraint_of(in, in.at({}, {}), asked, in.at({}, {})), "default");
+  }
+}
 
 GroupDraft core_group(Reading& in, OwnerForest::Node node, std::uint32_t depth, GangShape& shape) {
   const OwnerForest& owners = in.input.owners;
@@ -34,8 +50,7 @@ GroupDraft core_group(Reading& in, OwnerForest::Node node, std::uint32_t depth, 
   } else {
     for (const OwnerForest::Node child : owners.trees().children(node)) {
       const ObjectHeader& below = owners.header(child);
-      if (below.group == kCoreGroup && below.kind.ends_with("PodGroup"))
-        group.children.push_back(core_group(in, child, depth + 1, shape));
+      if (is_native_group(below)) group.children.push_back(core_group(in, child, depth + 1, shape));
     }
     std::sort(group.children.begin(), group.children.end(),
               [](const GroupDraft& a, const GroupDraft& b) { return a.name < b.name; });
@@ -43,8 +58,9 @@ GroupDraft core_group(Reading& in, OwnerForest::Node node, std::uint32_t depth, 
         gang["minGroupCount"], gang.count("minGroupCount").value_or(1), std::ssize(group.children));
   }
   group.name = depth == 0 ? "" : object.header.name;
-  group.topology = core_constraint(in, spec);
-  note_group_claims(in, spec);
+  group.topology = native_level(in, spec);
+  require_levels_of_pods(in, node, group);
+  note_native_terms(in, spec);
   return group;
 }
 
@@ -53,7 +69,7 @@ void read_core_pod_group(Reading& in) {
   // A group with a parent heads a gang only if the parent is missing, or a circle was cut here.
   if (!parent.scalar().empty()) {
     const bool there =
-        in.input.owners.find(kCoreGroup, "CompositePodGroup", in.header->namespace_name,
+        in.input.owners.find(kNativeApiGroup, "CompositePodGroup", in.header->namespace_name,
                              parent.scalar()) != OwnerForest::kNone;
     if (!there) in.context.lacks_object = true;
     parent.invalid(there ? "makes a cycle of parents"
@@ -67,11 +83,6 @@ void read_core_pod_group(Reading& in) {
   gang.priority_class = spec.text("priorityClassName");
   gang.priority = priority;
   if (!policy.empty()) gang.never_preempts = policy == "Never";
-  for (const OwnerForest::Node node : in.input.owners.below(in.node)) {
-    const JobObject* group = in.input.owners.job(node);
-    if (group != nullptr && is_disrupted_as_whole(in.at(*group).map("spec")))
-      gang.keeps_surplus = true;
-  }
 }
 
 /// In v1alpha1 pods name the Workload: a gang for each of its groups and replica keys. Later
@@ -105,43 +116,25 @@ void read_coscheduling_group(Reading& in) {
 
 }  // namespace
 
-SharedTopology core_constraint(Reading& in, const Cursor& spec) {
-  const Cursor asked = spec.map("schedulingConstraints");
-  const bool early = static_cast<bool>(asked["topologyConstraints"]);
-  const std::vector<Cursor> keys = asked.list(early ? "topologyConstraints" : "topology");
-  if (keys.size() > 1) keys[1].refuse("Too many: a group has one level");
-  return keys.empty() ? nullptr
-                      : constraint_of(in, in.at({}, {}), keys[0][early ? "topologyKey" : "key"],
-                                      in.at({}, {}));
-}
-
-/// Version v1alpha2 has a word here, and later versions have a map.
-bool is_disrupted_as_whole(const Cursor& spec) {
-  const reader::Value mode = spec.value["disruptionMode"];
-  return mode.text() == "PodGroup" || mode["all"].is(reader::Type::kMap);
-}
-
-void note_group_claims(Reading& in, const Cursor& spec) {
-  if (spec.value["resourceClaims"].size() > 0) in.not_honoured.emplace_back(kGroupClaimsPhrase);
-}
-
 void register_core_pod_group(WorkloadKinds& kinds) {
   using Name = std::string_view;
-  kinds.push_back({.group = kCoreGroup,
+  kinds.push_back({.group = kNativeApiGroup,
                    .kind = "PodGroup",
+                   .fields = "@object status spec{@nativeGroup}",
                    .owns = Owns::kMembers,
                    .read = read_core_pod_group,
                    .named_by = [](const ObjectHeader& below) {
                      return below.kind == "Pod" ? Name(below.member_of) : "";
                    }});
-  kinds.push_back({.group = kCoreGroup,
+  kinds.push_back({.group = kNativeApiGroup,
                    .kind = "CompositePodGroup",
+                   .fields = "@object status spec{@nativeGroup}",
                    .owns = Owns::kMembers,
                    .read = read_core_pod_group,
                    .named_by = [](const ObjectHeader& below) {
-                     return below.group == kCoreGroup ? Name(below.member_of) : "";
+                     return below.group == kNativeApiGroup ? Name(below.member_of) : "";
                    }});
-  kinds.push_back({.group = kCoreGroup,
+  kinds.push_back({.group = kNativeApiGroup,
                    .kind = "Workload",
                    .owns = Owns::kMembers,
                    .read = read_core_workload,

@@ -8,6 +8,7 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/foreign_requests.h"
+#include "ingest/drafts/native_groups.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
@@ -29,6 +30,8 @@ constexpr std::string_view kJobSetFields = R"(@object
       replicatedJobs[
         dependsOn[name status] groupName name replicas template{metadata{@metadata} spec{@jobSpec}}
         network{enableDNSHostnames publishNotReadyAddresses subdomain}]
+      *scheduling{
+        @nativeTerms replicatedJobs[job{@nativeTerms} targetReplicatedJobs @nativeTerms]}
       startupPolicy{startupPolicyOrder} successPolicy{operator targetReplicatedJobs}
       suspend ttlSecondsAfterFinished
       volumeClaimPolicies[
@@ -43,7 +46,9 @@ constexpr std::string_view kJobSetFields = R"(@object
 void add_child_jobs(Reading& in, const ReplicatedJob& job, PodRole& role, GroupDraft& group) {
   const Cursor own = job.metadata.annotation(annotation::kJobSetExclusive);
   const auto exclusive = level_at(in, own ? own : in.annotation(annotation::kJobSetExclusive));
-  if (!in.kai() && !exclusive) return;
+  const SharedTopology native = native_level(in, job.scheduling);
+  note_native_terms(in, job.scheduling);
+  if (!in.kai() && !exclusive && !native) return;
   constexpr const char* kBySelector = "alpha.jobset.sigs.k8s.io/node-selector";
   if (exclusive && (job.metadata.annotation(kBySelector) || in.annotation(kBySelector)))
     in.not_honoured.push_back(std::string("annotation ") + kBySelector);
@@ -51,6 +56,10 @@ void add_child_jobs(Reading& in, const ReplicatedJob& job, PodRole& role, GroupD
   if (in.kai()) {
     const Cursor asked = job.metadata.annotation(kBatchMinMember);
     least = checked_minimum(asked, asked.number(1).value_or(least), least);
+  }
+  if (const Cursor gang = job.scheduling.map("schedulingPolicy").map("gang")) {
+    const std::int64_t asked = gang["minCount"].number(1).value_or(job.size.pods());
+    least = std::max(least, checked_minimum(gang["minCount"], asked, job.size.pods()));
   }
   const SharedTopology levels = kai_constraint(in, job.metadata);
   if (job.size.pods() == 0)
@@ -64,6 +73,40 @@ void add_child_jobs(Reading& in, const ReplicatedJob& job, PodRole& role, GroupD
     child.count = job.size.pods();
     child.topology = levels;
     if (exclusive) child.exclusive = {exclusive, solver::ExclusiveScope::kAllNamespaces};
+    require_level(child, native, {});
+  }
+}
+
+/// The controller makes one group for the set, or for each replicated job if they start in turn.
+/// `replicatedJobs` names other groups.
+void read_scheduling(Reading& in, const Cursor& spec, std::vector<ReplicatedJob>& jobs) {
+  constexpr auto kSource = NativeGroup::Source::kFieldOfSet;
+  const Cursor scheduling = spec.map("scheduling");
+  if (!scheduling) return;
+  const std::vector<Cursor> entries = scheduling.list("replicatedJobs");
+  const bool starts_in_turn =
+      spec.value["startupPolicy"]["startupPolicyOrder"].text() == "InOrder" ||
+      std::any_of(jobs.begin(), jobs.end(),
+                  [](const auto& job) { return job.at.value["dependsOn"].size() > 0; });
+  if (entries.empty() && starts_in_turn) {
+    for (std::size_t i = 0; i < jobs.size(); ++i)
+      in.native_groups.push_back({scheduling, {i}, kSource});
+  } else if (entries.empty() || scheduling["schedulingConstraints"]) {
+    in.native_groups.push_back({scheduling, {}, kSource});
+  }
+  for (const Cursor& entry : entries) {
+    NativeGroup group{entry, {}, kSource};
+    const Cursor targets = entry["targetReplicatedJobs"];
+    for (reader::Value name = targets.value.first(); name; name = name.next()) {
+      const auto job = std::find_if(jobs.begin(), jobs.end(), [&](const ReplicatedJob& each) {
+        return each.name == lower_case(name.text());
+      });
+      if (job == jobs.end()) return in.at(name, targets.path).invalid("names no replicated job");
+      group.roles.insert(static_cast<std::size_t>(job - jobs.begin()));
+      if (entry["job"]) job->scheduling = entry.map("job");
+    }
+    if (group.roles.empty()) return targets.refuse("Required value: name a replicated job");
+    in.native_groups.push_back(std::move(group));
   }
 }
 
@@ -128,11 +171,13 @@ std::vector<ReplicatedJob> read_replicated_jobs(Reading& in, const Cursor& spec)
     }
     const Cursor job = at.map("template"), job_spec = job.map("spec");
     jobs.push_back({at, name, at.count("replicas").value_or(1), read_job_size(in, job_spec, true),
-                    job.map("metadata"), template_parts(in, job_spec.map("template"))});
+                    job.map("metadata"), template_parts(in, job_spec.map("template")),
+                    job_spec.map("scheduling")});
   }
   if (jobs.empty() && in.context.error_count() == errors) {
     in.context.error(*in.header, spec.value, spec["replicatedJobs"].path, "is missing or empty");
   }
+  read_scheduling(in, spec, jobs);
   return jobs;
 }
 

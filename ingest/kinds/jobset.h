@@ -17,9 +17,10 @@ struct ReplicatedJob {
   JobSize size;
   Cursor metadata;  // of its Job template
   TemplateParts pods;
+  Cursor scheduling;  // If it is present, each child job is a group of the gang API of Kubernetes.
 };
 
-/// `spec`: a JobSetSpec.
+/// `spec`: a JobSetSpec. Also adds the groups of its `scheduling` to the reading.
 std::vector<ReplicatedJob> read_replicated_jobs(Reading& in, const Cursor& spec);
 
 /// Role i is of job i. All jobs are reserved together, whatever dependsOn and startupPolicy say.

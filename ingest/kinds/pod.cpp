@@ -24,6 +24,9 @@ std::string_view pod_bundle(const ObjectHeader& pod, Dialect dialect) {
 
 /// A label or an annotation of a pod, as a place for errors.
 Cursor pod_field(Reading& in, const ObjectHeader& pod, std::string_view key, bool label) {
+  // The header shows these two annotations as labels too.
+  if ((key == kPodGroupNameLabel || key == kPrebuiltLabel) && !pod.annotation(key).empty())
+    label = false;
   Cursor field(in.findings, pod, {},
                member(label ? "metadata.labels" : "metadata.annotations", key));
   if ((label ? pod.labels : pod.annotations).contains(key))

@@ -73,7 +73,7 @@ void Batch::settle_cluster(const Cluster& cluster) {
 }
 
 ingest::LinkedWorkloads Batch::link(ingest::Keep keep) {
-  if (!priorities_) priorities_.emplace(context_);
+  if (!priorities_) priorities_.emplace(context_, settings_.kind_rules());
   count_needs_of_pods(context_, settings_);
   ingest::LinkedWorkloads linked =
       link_objects(context_, *priorities_, settings_.kind_rules(), keep);

@@ -8,6 +8,7 @@
 
 #include "ingest/annotations/preemption_hints.h"
 #include "ingest/drafts/shapes.h"
+#include "ingest/fields/field_text.h"
 #include "ingest/fields/shown_names.h"
 #include "ingest/groups/controllers.h"
 #include "ingest/groups/draft_workload.h"
@@ -72,6 +73,19 @@ void settle_missing_priority_class(Linked& linked, bool waits) {
   workload.priority_class.clear();
 }
 
+/// Kueue refuses this before version 0.20.
+void refuse_minimum_of_zero(const ReadContext& context, const ObjectHeader& header,
+                            core::Workload& workload) {
+  for (std::size_t p = 0; p < workload.gang.pod_sets.size(); ++p) {
+    const solver::PodSet& pods = workload.gang.pod_sets[p];
+    if (pods.min_count != 0 || pods.count == 0) continue;
+    workload.invalid.push_back(
+        {ErrorCode::kInvalidInput,
+         "Invalid value: 0: must be at least 1 under a profile with newerManifests: false",
+         context.where(header, {}, item("spec.podSets", p) + ".minCount")});
+  }
+}
+
 void take_refusal(const ObjectHeader& header, core::Workload& workload) {
   const std::string_view why = header.annotation(annotation::kRefused);
   if (!why.empty() && workload.invalid.empty())
@@ -115,10 +129,10 @@ class Linker {
   LinkedWorkloads link(const config::KindSettings& settings);
 
  private:
-  void add_workload_objects();
+  void add_workload_objects(const config::KindSettings& settings);
   void add_pod_groups(const config::KindSettings& settings);
   void resolve_priority(const ObjectHeader& pod_group, Linked& linked);
-  void add_gang(GangDraft& gang);
+  void add_gang(GangDraft& gang, const config::KindSettings& settings);
   std::optional<std::size_t> pod_group_of(const GangDraft& gang) const;
   void join(Linked& into, const GangDraft& gang);
   void join(Linked& into, PodGroups::Gang gang);
@@ -160,11 +174,12 @@ class Linker {
   std::set<std::string> ended_;  // admitted workloads whose job is finished
 };
 
-void Linker::add_workload_objects() {
+void Linker::add_workload_objects(const config::KindSettings& settings) {
   for (auto& [header, read] : context_.workload_objects) {
     Linked linked{std::move(read), &header, header.role, false, header.kind != kSlurmJobKind};
     linked.marks.managed = header.annotation(annotation::kScheduled) == "true";
     priorities_.resolve_object(header, linked.workload);
+    if (!settings.newer_manifests) refuse_minimum_of_zero(context_, header, linked.workload);
     const ObjectHeader::Owner* owner = controller_of(header);
     if (owner != nullptr && !owner->kind.empty() && !owner->name.empty()) {
       linked.workload.origin = {owner->api_version, owner->kind, owner->name, owner->uid,
@@ -264,7 +279,7 @@ std::optional<std::size_t> Linker::pod_group_of(const GangDraft& gang) const {
   return std::nullopt;
 }
 
-void Linker::add_gang(GangDraft& gang) {
+void Linker::add_gang(GangDraft& gang, const config::KindSettings& settings) {
   std::optional<std::size_t> at = workloads_.of_gang(gang);
   if (at && linked_[*at].is_of_running_kueue() && is_managed(gang)) at.reset();
   if (at) join(linked_[*at], gang);
@@ -273,7 +288,7 @@ void Linker::add_gang(GangDraft& gang) {
   const bool own = !at;
   if (own) {
     at = linked_.size();
-    DraftedWorkload made = workload_of_draft(context_, gang);
+    DraftedWorkload made = workload_of_draft(context_, gang, settings);
     priorities_.resolve(gang, made.workload);
     if (const std::string prebuilt(gang.header->label(kPrebuiltLabel)); !prebuilt.empty()) {
       gang.held_by = made.workload.held_by =
@@ -500,10 +515,10 @@ LinkedWorkloads Linker::link(const config::KindSettings& settings) {
   group_objects(context_, owners_, settings, keep_, *grouping);
   linked_.reserve(context_.workload_objects.size() + context_.pod_groups.size() +
                   grouping->gangs.size());
-  add_workload_objects();
+  add_workload_objects(settings);
   add_pod_groups(settings);
   for (GangDraft& gang : grouping->gangs) {
-    add_gang(gang);
+    add_gang(gang, settings);
     if (keep_ == Keep::kNothing) gang.shape.reset();
   }
   for (auto& [pod, node] : released) pod->record.node = std::move(node);

@@ -7,17 +7,17 @@
 
 #include "ingest/fields/field_text.h"
 #include "ingest/groups/kai_terms.h"
+#include "ingest/objects/job_parts.h"
 
 namespace tessera::ingest {
 namespace {
-
-constexpr char kWorkloadPriorityLabel[] = "kueue.x-k8s.io/priority-class";
 
 constexpr std::int64_t kPriorityOfPodGroups = 50;
 
 }  // namespace
 
-Priorities::Priorities(ReadContext& context) : context_(context) {
+Priorities::Priorities(ReadContext& context, const config::KindSettings& settings)
+    : context_(context), uses_default_class_(settings.newer_manifests) {
   // Built into every cluster.
   of_pods_.values = {{"system-cluster-critical", 2'000'000'000},
                      {"system-node-critical", 2'000'001'000}};
@@ -36,6 +36,15 @@ Priorities::Priorities(ReadContext& context) : context_(context) {
   for (const PriorityClassObject& one : context.workload_priority_classes) {
     of_workloads_.values[one.name] = one.value;
   }
+}
+
+/// The API server writes the global default into each pod, so that class counts as none.
+bool Priorities::takes_default_class(const core::Workload& workload) {
+  const bool has_class =
+      !workload.priority_class.empty() && workload.priority_class != default_name_;
+  if (!uses_default_class_ || has_class || workload.queue_is_kai) return false;
+  context_.asked_classes.emplace(kDefaultName);
+  return of_workloads_.values.contains(kDefaultName);
 }
 
 bool Priorities::never_preempts(const std::string& pod_class) {
@@ -64,7 +73,7 @@ void Priorities::take(const ObjectHeader& header, core::Workload& workload, Clas
 void Priorities::resolve(GangDraft& gang, core::Workload& workload) {
   const ObjectHeader& header = *gang.header;
   const std::size_t warnings = context_.warnings.size();
-  const auto label = header.labels.find(kWorkloadPriorityLabel);
+  const auto label = header.labels.find(kPriorityClassLabel);
   workload.never_preempts = never_preempts(workload.priority_class);
   if (label != header.labels.end() && !label->second.empty()) {
     // A WorkloadPriorityClass replaces the global default, together with its policy.
@@ -76,6 +85,10 @@ void Priorities::resolve(GangDraft& gang, core::Workload& workload) {
     workload.pod_priority_class = !workload.priority_class.empty();
   } else if (gang.dialect == Dialect::kKai && workload.queue_is_kai) {
     resolve_pod_group(header, workload);
+  } else if (takes_default_class(workload)) {
+    workload.never_preempts = false;
+    workload.priority_class = kDefaultName;
+    take(header, workload, of_workloads_, "WorkloadPriorityClass");
   } else if (!workload.priority_class.empty()) {
     workload.pod_priority_class = true;
     take(header, workload, of_pods_, "PriorityClass");

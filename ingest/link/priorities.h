@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The priority of a workload: from the WorkloadPriorityClass that its label names,
-// else from the PriorityClass of its pods, else from the global default, else 0.
+// else from the PriorityClass of its pods, else from the WorkloadPriorityClass named "default",
+// else from the global default, else 0.
 //
 // Called by the linking step once all classes are read. A class that is not in the input gives 0
 // and one warning for each workload that names it.
@@ -21,7 +22,7 @@ namespace tessera::ingest {
 class Priorities {
  public:
   /// The context receives the warnings, and must outlive this object.
-  explicit Priorities(ReadContext& context);
+  Priorities(ReadContext& context, const config::KindSettings& settings);
 
   /// Sets priority and priority_class, by the rules of the dialect. Notes a missing class in
   /// `gang`.
@@ -40,12 +41,14 @@ class Priorities {
     std::vector<std::string> names;  // to suggest; filled when the first is needed
   };
 
+  bool takes_default_class(const core::Workload& workload);
   /// An empty name stands for the global default.
   bool never_preempts(const std::string& pod_class);
   void take(const ObjectHeader& header, core::Workload& workload, Classes& classes,
             const std::string& kind);
 
   ReadContext& context_;
+  const bool uses_default_class_;
   Classes of_pods_, of_workloads_;
   std::set<std::string> never_preempting_;
   Speller speller_;

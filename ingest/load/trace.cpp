@@ -305,7 +305,7 @@ std::vector<core::Workload> Trace::link(ReadContext& context, const config::Kind
   one.inventory.cluster_queues = context.inventory.cluster_queues;
   one.inventory.local_queues = context.inventory.local_queues;
   std::swap(one.pod_resources, context.pod_resources);
-  Priorities priorities(one);
+  Priorities priorities(one, kinds);
   std::vector<core::Workload> all;
   all.reserve(lines_.size());
   for (std::size_t i = 0; i < lines_.size(); ++i) {

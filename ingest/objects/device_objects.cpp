@@ -120,6 +120,18 @@ void warn_of_untyped_attributes(ReadContext& context, const ObjectHeader& header
   }
 }
 
+void warn_of_node_resources(ReadContext& context, const ObjectHeader& header, Value devices) {
+  std::size_t number = 0;
+  for (Value device = devices.first(); device; device = device.next(), ++number) {
+    const Value resources =
+        (device["basic"] ? device["basic"] : device)["nodeAllocatableResources"];
+    if (resources.size() == 0) continue;
+    return context.warning(
+        header, resources, item("spec.devices", number) + ".nodeAllocatableResources",
+        "is not honored: a claim of this device uses none of the node's CPU or memory");
+  }
+}
+
 Device device_of(std::string_view driver, Value written) {
   using enum DeviceFields::Section;
   Device device{std::string(written["name"].text())};
@@ -229,6 +241,7 @@ void read_resource_slice(ReadContext& context, const ObjectHeader& header, Value
   slice.slices_of_pool = pool["resourceSliceCount"].integer().value_or(0);
   slice.counters = counters_of(spec["sharedCounters"], "name");
   warn_of_untyped_attributes(context, header, spec["devices"]);
+  warn_of_node_resources(context, header, spec["devices"]);
   if (context.error_count() != errors) return;
   if (slice.driver.empty())
     return context.error(header, spec ? spec : root, "spec.driver", "is missing");

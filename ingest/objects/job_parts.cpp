@@ -13,6 +13,27 @@
 namespace tessera::ingest {
 constexpr const char* kLongestRun = "kueue.x-k8s.io/max-exec-time-seconds";
 
+bool has_default_queue(const core::Inventory& inventory, std::string_view namespace_name) {
+  using Key = std::pair<std::string_view, std::string_view>;
+  const Key wanted(namespace_name, kDefaultName);
+  const auto key = [](const auto& queue) { return Key(queue.namespace_name, queue.name); };
+  const auto& all = inventory.local_queues;
+  const auto at = std::partition_point(all.begin(), all.end(),
+                                       [&](const auto& each) { return key(each) < wanted; });
+  return at != all.end() && key(*at) == wanted;
+}
+
+bool has_default_priority_class(const ReadContext& context) {
+  const auto& all = context.workload_priority_classes;
+  return std::any_of(all.begin(), all.end(),
+                     [](const auto& each) { return each.name == kDefaultName; });
+}
+
+std::string_view kueue_pod_group(reader::Value metadata) {
+  const std::string_view annotated = metadata["annotations"][kPodGroupNameLabel].text();
+  return annotated.empty() ? metadata["labels"][kPodGroupNameLabel].text() : annotated;
+}
+
 std::string kai_queue_of(const ObjectHeader& header) {
   const auto kueue = header.labels.find(kQueueLabel);
   if (kueue != header.labels.end() && !kueue->second.empty()) return {};

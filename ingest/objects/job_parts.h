@@ -19,7 +19,16 @@ inline constexpr std::string_view kPodGroupNameLabel = "kueue.x-k8s.io/pod-group
 inline constexpr std::string_view kPodGroupIndexLabel = "kueue.x-k8s.io/pod-group-pod-index";
 inline constexpr std::string_view kPodSetLabel = "kueue.x-k8s.io/podset";
 inline constexpr std::string_view kWorkloadAnnotation = "kueue.x-k8s.io/workload";
+inline constexpr std::string_view kPriorityClassLabel = "kueue.x-k8s.io/priority-class";
 inline constexpr std::size_t kMostKueuePodSets = 18;
+/// A job that names no LocalQueue or no WorkloadPriorityClass gets the one with this name.
+inline constexpr std::string_view kDefaultName = "default";
+
+bool has_default_queue(const core::Inventory& inventory, std::string_view namespace_name);
+bool has_default_priority_class(const ReadContext& context);
+
+/// Returns the pod group of Kueue that the metadata of a pod names, or an empty text.
+std::string_view kueue_pod_group(reader::Value metadata);
 
 /// A workload without pods for the object of `header`.
 core::Workload start_workload(const ObjectHeader& header);

@@ -83,6 +83,7 @@ PodSetReading read_pod_template(ReadContext& context, const ObjectHeader& header
   TopologyReading topology = read_topology_annotations(
       context, header, pod.metadata, pod.metadata_path, count, default_slice_size);
   read.invalid = std::move(topology.invalid);
+  read.grouped_slices = std::move(topology.grouped_slices);
   read.spec.not_honoured.insert(read.spec.not_honoured.end(), topology.not_honoured.begin(),
                                 topology.not_honoured.end());
   add_foreign_requests(pod.metadata, pod.spec, read.spec.not_honoured);

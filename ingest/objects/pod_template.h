@@ -47,6 +47,7 @@ struct PodSetReading {
   std::string kai_queue;  // that its labels name; empty: none
   PodSpecReading spec;
   std::vector<Error> invalid;
+  std::vector<Error> grouped_slices;  // TopologyReading describes these.
 };
 PodSetReading read_pod_template(ReadContext& context, const ObjectHeader& header,
                                 const WrittenPod& pod, std::int64_t count,

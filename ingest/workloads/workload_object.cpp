@@ -163,7 +163,7 @@ void WorkloadReader::read_priority_class(reader::Value spec) {
 
 void WorkloadReader::read_minimum(reader::Value value, const std::string& path,
                                   PodSetReading& pods) {
-  const auto minimum = context_.integer(header_, value, "minCount", path, 1, INT32_MAX);
+  const auto minimum = context_.integer(header_, value, "minCount", path, 0, INT32_MAX);
   if (!minimum) return;
   pods.pod_set.min_count = *minimum;
   if (*minimum > pods.pod_set.count) {

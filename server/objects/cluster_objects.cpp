@@ -14,6 +14,7 @@
 #include "ingest/link/caps.h"
 #include "ingest/link/topologies.h"
 #include "ingest/objects/device_objects.h"
+#include "ingest/objects/job_parts.h"
 #include "ingest/objects/node_features.h"
 #include "model/codec/record_text.h"
 #include "topology/derive.h"
@@ -164,6 +165,10 @@ bool ClusterObjects::settled() const {
   return changed_nodes_.empty() && !redefines_ && devices_->is_settled();
 }
 
+bool ClusterObjects::has_default_priority_class() const {
+  return ingest::has_default_priority_class(read_);
+}
+
 bool ClusterObjects::is_default_class(const std::string& name) const {
   return std::any_of(read_.priority_classes.begin(), read_.priority_classes.end(),
                      [&](const auto& each) { return each.global_default && each.name == name; });
@@ -202,7 +207,8 @@ void ClusterObjects::set_definition(const Object& object, bool deleted) {
   redefines_ = true;
   if (of_claims) return;
   if (!unreadable_.empty() && defines_queues(*object.kind)) stale_.all = true;
-  if (kind.kind == "LimitRange") {
+  const bool is_default_queue = kind.kind == "LocalQueue" && object.name == ingest::kDefaultName;
+  if (kind.kind == "LimitRange" || is_default_queue) {
     stale_.namespaces.insert(object.namespace_name);
   } else if (is_class && !was_default && !is_default_class(object.name)) {
     stale_.classes.insert(object.name);

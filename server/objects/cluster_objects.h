@@ -82,6 +82,7 @@ class ClusterObjects {
   std::optional<core::Redefine> name_levels(std::vector<topology::NamedLevel> named);
   const std::vector<topology::NamedLevel>& named_levels() const { return named_; }
   bool settled() const;
+  bool has_default_priority_class() const;
 
   // As of the last derive().
   FamilyReader& reader() { return *reader_; }

@@ -8,6 +8,7 @@
 
 #include "actors/capacity/state_hash.h"
 #include "ingest/kinds/registry.h"
+#include "ingest/objects/job_parts.h"
 #include "ingest/workloads/workload_admission.h"
 #include "ingest/workloads/workload_status.h"
 #include "model/codec/record_text.h"
@@ -100,6 +101,10 @@ void take_unhealthy_nodes(core::WorkloadState& gang, const core::Workload& workl
     gang.lost_since = lost.empty() ? INT64_MIN : now;
 }
 
+bool names_workload_class(const core::Workload& workload) {
+  return !workload.priority_class.empty() && !workload.pod_priority_class;
+}
+
 /// An admitted gang keeps its request, and its priority unless its own object names another.
 core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload& read,
                            const ingest::JobMarks& marks, Cause cause) {
@@ -114,7 +119,10 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   const bool named = read.priority_class != kept.priority_class || gang.stored ||
                      (gang.edits && gang.edits->priority);
   const bool is_unknown = marks.managed && marks.lacks_priority_class;
-  if (cause.changed && named && !is_unknown) {
+  // Otherwise each new job with the default class could preempt the jobs that started before it.
+  const bool gets_default_class = read.priority_class == ingest::kDefaultName &&
+                                  !read.pod_priority_class && !names_workload_class(kept);
+  if ((cause.changed && named && !is_unknown) || gets_default_class) {
     kept.priority = read.priority;
     kept.priority_class = read.priority_class;
     kept.pod_priority_class = read.pod_priority_class;

@@ -9,6 +9,7 @@
 #include "actors/capacity/state_hash.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/link/claims.h"
+#include "ingest/objects/job_parts.h"
 #include "model/codec/record_text.h"
 #include "server/objects/gang_orders.h"
 #include "server/objects/gang_size.h"
@@ -172,6 +173,20 @@ void ObjectStore::mark(const std::string& key) {
     pending_[at->second.get()].whole = true;
 }
 
+/// Marks the gangs that may lack the default class or queue, also those that are admitted.
+void ObjectStore::mark_takers_of_defaults() {
+  const bool has_class = cluster_.has_default_priority_class();
+  for (const auto& [key, gang] : gangs_.all()) {
+    const core::Workload& workload = *gang->workload;
+    if (gang->stored || gang->finished() || workload.queue_is_kai) continue;
+    const bool lacks_class = workload.priority_class.empty() || workload.pod_priority_class;
+    const bool lacks_queue =
+        workload.queue.empty() &&
+        ingest::has_default_queue(*cluster_.definitions(), workload.namespace_name);
+    if ((has_class && lacks_class) || lacks_queue) mark(gang->source);
+  }
+}
+
 /// What no gang uses makes none stale, and the gangs need not be looked at.
 void ObjectStore::drop_unused(Stale& stale) const {
   for (const std::string& name : std::exchange(stale.classes, {}))
@@ -189,6 +204,8 @@ void ObjectStore::mark(Stale stale) {
   }
   if (!stale.any()) return;
   for (auto& [entry, pending] : pending_) pending.alone.reset();
+  if (stale.all || stale.classes.contains(std::string(ingest::kDefaultName)))
+    mark_takers_of_defaults();
   drop_unused(stale);
   if (!stale.any()) return;
   if (stale.all) asked_classes_.reset();
@@ -305,6 +322,7 @@ void ObjectStore::end_restore() {
   if (!gangs_.all().empty()) asked_classes_.set();  // a snapshot does not say what they asked for
   cluster_.derive();
   cluster_.name_levels(gangs_.named_levels());
+  mark_takers_of_defaults();  // The release that wrote the snapshot may have had no defaults.
 }
 
 std::vector<ObjectPtr> ObjectStore::workloads_of(const Object& owner) {

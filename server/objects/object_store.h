@@ -142,6 +142,7 @@ class ObjectStore {
   void take_pods(const Family& family, const core::PodList& pods);
   void take_seats(std::vector<core::GangSeat> seats, const Names& renamed);
   void mark_active_jobs();
+  void mark_takers_of_defaults();
   void done(Entry& entry);
 
   HashMap<std::string_view, std::unique_ptr<Entry>> entries_ =

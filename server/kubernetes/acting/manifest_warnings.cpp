@@ -37,7 +37,9 @@ void ManifestWarnings::add(const core::WorkloadState& gang) {
       mirror_.job(workload.namespace_name, workload.origin) == nullptr)
     return;
   for (const std::string& phrase : ingest::ignored_in_cluster(workload)) {
-    if (phrase.find(" in ResourceClaim") == std::string::npos) continue;
+    const bool needs_other_objects = phrase.find(" in ResourceClaim") != std::string::npos ||
+                                     phrase.ends_with(" on pods of a PodGroup");
+    if (!needs_other_objects) continue;
     Entry& entry =
         entries_.try_emplace(gang.source, Entry{workload.namespace_name, workload.origin})
             .first->second;
@@ -48,6 +50,8 @@ void ManifestWarnings::add(const core::WorkloadState& gang) {
 
 bool ManifestWarnings::is_meant_for_tessera(const Entry& entry) const {
   if (entry.origin.kind == "Pod") return true;
+  // Any job may name a claim. One with an owner was made from a template, which gets the warning.
+  if (entry.origin.kind.starts_with("ResourceClaim")) return !entry.has_owner;
   const auto gang = gangs_.find(record_name(entry.namespace_name, entry.origin).key());
   const bool has_gang = gang != gangs_.end();
   if (has_gang && gang->second->finished()) return false;

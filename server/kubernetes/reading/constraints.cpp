@@ -139,6 +139,21 @@ class ConstraintReader {
            " instead of schedulerName: " + around_.scheduler_name);
   }
 
+  /// Only kube-scheduler allocates the devices of ResourceSlices, so a pod that Tessera binds needs
+  /// a node with a device plugin.
+  void require_device_plugins(const topology::Amounts& request) {
+    for (const auto& [resource, amount] : request) {
+      if (amount == 0 || !around_.nodes.devices().is_extended_resource(resource.view())) continue;
+      if (!around_.nodes.has_own(resource))
+        return refuse_binding("a request for " + resource.str() +
+                              " that only ResourceSlices offer");
+      Json terms;
+      terms[0]["matchExpressions"][0] = {{"key", ingest::no_plugin_label(resource.str())},
+                                         {"operator", "DoesNotExist"}};
+      shared_ = both_terms(shared_, terms);
+    }
+  }
+
   const std::string& refusal() const { return refusal_; }
   const std::string& repelled_by() const { return repelled_by_; }
 
@@ -172,7 +187,7 @@ class ConstraintReader {
 
  private:
   bool is_pod() const { return !pod_["metadata"]["uid"].text().empty(); }
-  bool is_in_group() const { return label_in(labels_, ingest::kPodGroupNameLabel).has_value(); }
+  bool is_in_group() const { return !ingest::kueue_pod_group(pod_["metadata"]).empty(); }
   bool is_alone() const {
     const Value owner = pod_["metadata"]["ownerReferences"].first();
     const ingest::WorkloadKind* kind = ingest::find_workload_kind(
@@ -254,6 +269,7 @@ live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value objec
   if (!pod.released() && !has_ended(object)) {
     constraints.read_shared_gpus();
     if (pod.binds) constraints.refuse_binding(needs_of_kube_scheduler(object));
+    if (pod.binds) constraints.require_device_plugins(pod.request);
     constraints.read_volumes(pod.binds, false);
     constraints.read_neighbors();
     const Neighbors::Domains closed = around.yielding.closed_hosts(pod);

@@ -6,6 +6,7 @@
 
 #include "server/kubernetes/reading/job.h"
 #include "server/kubernetes/reading/neighbors.h"
+#include "server/kubernetes/reading/node_room.h"
 #include "server/kubernetes/reading/volumes.h"
 #include "server/kubernetes/reading/yielding_pods.h"
 #include "server/objects/object.h"
@@ -16,6 +17,7 @@ struct Surroundings {
   Volumes& volumes;
   Neighbors& neighbors;
   YieldingPods& yielding;
+  const NodeRoom& nodes;
   const std::string& scheduler_name;
   bool has_locks = true;  // The profile has podConstraints.
 };

@@ -125,8 +125,10 @@ void Mirror::put_namespace(const std::string& name, Value object) {
 void Mirror::put_node(const std::string& name, std::optional<topology::NodeRecord> node) {
   const topology::NodeRecord* old = nodes_.find_bare(name);
   const auto host = old == nullptr ? std::nullopt : std::optional(old->hostname());
+  const std::uint64_t resources = nodes_.resource_changes();
   if (!node) nodes_.erase(name);
   if (node && !nodes_.put(*std::move(node))) return;
+  if (nodes_.resource_changes() != resources) read_binding_pods_again();
   if (host) listener_.on_node(*host);
   listener_.on_room();
 }
@@ -146,6 +148,7 @@ void Mirror::index_devices(const Resource& resource, const Name& name, ingest::R
   for (const topology::Symbol host :
        nodes_.put_devices(resource.kind, name.namespace_name, name.name, std::move(read)))
     listener_.on_node(host);
+  if (resource.kind == "DeviceClass") read_binding_pods_again();
   listener_.on_room();
 }
 
@@ -409,6 +412,14 @@ void Mirror::read_again(const std::set<std::string>& readers) {
   }
 }
 
+void Mirror::read_binding_pods_again() {
+  std::set<std::string> keys;
+  for (const auto& [key, pod] : waiting()) {
+    if (pod->binds) keys.insert(key);
+  }
+  read_again(keys);
+}
+
 void Mirror::set_unreadable(const Volumes::Unreadable& resources) {
   if (resources.contains("resourceflavors.kueue.x-k8s.io")) queues_.expect_flavors();
   if (volumes_.set_unreadable(resources)) read_again(volumes_.forget());
@@ -439,10 +450,9 @@ void Mirror::feed_pod(Pod& pod, Value object, std::optional<live::Manifest>& for
     return yielding_.put(pod, object, trimmed_pod(pod, object, {}));
   yielding_.erase(pod.name);
   // A pod that has succeeded still counts towards the size of its pod group.
-  const bool counts =
-      has_ended(object)
-          ? (pod.managed || observes) && object["metadata"]["labels"][ingest::kPodGroupNameLabel]
-          : pod.managed || pod.bound || observes;
+  const bool counts = has_ended(object) ? (pod.managed || observes) &&
+                                              !ingest::kueue_pod_group(object["metadata"]).empty()
+                                        : pod.managed || pod.bound || observes;
   // This finds out why Tessera could not bind it.
   if (pod.awaits_workload && pod.binds)
     constrained_pod(surroundings(), pod, object, [](const auto&) { return live::Manifest(); });

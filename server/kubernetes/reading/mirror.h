@@ -168,6 +168,7 @@ class Mirror : public ObjectSink {
   void note_success(const Pod& pod, reader::Value object);
   void mark_outdated(Pod& pod);
   void read_again(const std::set<std::string>& readers);
+  void read_binding_pods_again();
   std::string awaited_orphan(const Job& job, const std::string& key, reader::Value spec);
   void put_unstored(const Resource& resource, const Name& name, reader::Value object);
   void put_workload(const Resource& resource, const Name& name, reader::Value object);
@@ -178,7 +179,8 @@ class Mirror : public ObjectSink {
   void put_namespace(const std::string& name, reader::Value object);
   void put_node(const std::string& name, std::optional<topology::NodeRecord> node);
   Surroundings surroundings() {
-    return {volumes_, neighbors_, yielding_, options_.scheduler_name, profile_.pod_constraints};
+    return {
+        volumes_, neighbors_, yielding_, nodes_, options_.scheduler_name, profile_.pod_constraints};
   }
   void add(Pod& pod);
   void remove(Pod& pod);

@@ -39,6 +39,7 @@ bool NodeRoom::put(topology::NodeRecord record) {
     return std::tie(n.ready, n.unschedulable, n.allocatable, n.labels, n.taints);
   };
   if (find_bare(name) != nullptr && parts(*nodes_.at(name).bare) == parts(record)) return false;
+  count_resources(record, 1);
   erase(name);
   by_host_[record.hostname()].insert(name);
   for (const topology::Taint& each : record.taints) taints_[each.key] = each;
@@ -48,12 +49,22 @@ bool NodeRoom::put(topology::NodeRecord record) {
   return true;
 }
 
+void NodeRoom::count_resources(const topology::NodeRecord& node, int sign) {
+  for (const auto& [resource, amount] : node.allocatable) {
+    if (amount == 0) continue;
+    const std::size_t known = offering_.size();
+    if ((offering_[resource] += sign) == 0) offering_.erase(resource);
+    if (offering_.size() != known) ++resource_changes_;
+  }
+}
+
 void NodeRoom::erase(const std::string& name) {
   const topology::NodeRecord* record = find_bare(name);
   if (record == nullptr) return;
   if (auto& names = by_host_[record->hostname()]; names.erase(name), names.empty())
     by_host_.erase(record->hostname());
   ready_lead_ -= record->ready ? 1 : -1;
+  count_resources(*record, -1);
   nodes_[name].bare = nodes_[name].record = nullptr;
   subtract(name, {});
 }

@@ -50,6 +50,10 @@ class NodeRoom {
   const topology::Taint* taint_with_key(topology::Symbol key) const {
     return taints_.contains(key) ? &taints_.at(key) : nullptr;
   }
+  /// Returns true if some node has the resource without ResourceSlices, as from a device plugin.
+  bool has_own(topology::Symbol resource) const { return offering_.contains(resource); }
+  /// This number changes whenever an answer of has_own() does.
+  std::uint64_t resource_changes() const { return resource_changes_; }
   bool most_are_unready() const { return ready_lead_ < 0; }
   /// It looks at neither cordons nor taints. `besides` counts as used too. `uses_slices` is false
   /// for a pod that kube-scheduler will not see, because only kube-scheduler allocates the devices
@@ -80,10 +84,13 @@ class NodeRoom {
   };
 
   const topology::NodeRecord& equipped(const Node& node) const;
+  void count_resources(const topology::NodeRecord& node, int sign);
 
   std::unordered_map<std::string, Node> nodes_;
   std::unordered_map<topology::Symbol, std::set<std::string>> by_host_;
   std::unordered_map<topology::Symbol, topology::Taint> taints_;
+  std::unordered_map<topology::Symbol, std::int64_t> offering_;  // These are numbers of nodes.
+  std::uint64_t resource_changes_ = 0;
   std::int64_t ready_lead_ = 0;  // This many more nodes are ready than are not.
   ingest::DeviceIndex devices_;
   std::shared_ptr<const config::Settings> settings_;

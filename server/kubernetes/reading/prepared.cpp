@@ -12,7 +12,7 @@ bool is_bound_by_others(reader::Value pod, const std::string& scheduler_name) {
   const reader::Value spec = pod["spec"], metadata = pod["metadata"];
   return !spec["nodeName"].text().empty() && spec["schedulerName"].text() != scheduler_name &&
          !spec["schedulingGates"] && !metadata["annotations"][kGangAnnotation] &&
-         kueue_workload_of(pod).empty() && !metadata["labels"][ingest::kPodGroupNameLabel];
+         kueue_workload_of(pod).empty() && ingest::kueue_pod_group(metadata).empty();
 }
 
 }  // namespace

@@ -137,7 +137,9 @@ live::Manifest with_metadata(const Resource& resource, Value object, const Trimm
   for (Value each = metadata["annotations"].first(); each; each = each.next()) {
     const std::string_view key = each.key();
     // Kueue's Workloads are not read where Tessera schedules, so nothing may wait for one.
-    if (key == ingest::kWorkloadAnnotation && !how.scheduled.empty()) continue;
+    if (is_one_of(key, {ingest::kWorkloadAnnotation, ingest::kPrebuiltLabel}) &&
+        !how.scheduled.empty())
+      continue;
     if (key == "pod-group-name" && how.of_predecessor && is_generated_group(each.text())) continue;
     if ((key.starts_with(only) ||
          is_one_of(key,
@@ -289,8 +291,8 @@ live::Manifest trimmed(const Resource& resource, Value object, const Trimming& h
 
 live::Manifest trimmed_pod(const Pod& pod, Value object, const Trimming& how) {
   const bool asks =
-      pod.managed || (how.waiting_pods &&
-                      (!pod.bound || object["metadata"]["labels"][ingest::kPodGroupNameLabel]));
+      pod.managed ||
+      (how.waiting_pods && (!pod.bound || !ingest::kueue_pod_group(object["metadata"]).empty()));
   live::Manifest out = with_metadata(pod_resource(), object, how, asks ? "" : "kueue.x-k8s.io/");
   std::string spec;
   spec.reserve(kShortText);

@@ -46,11 +46,11 @@ ReadObjects read_objects(std::string_view text, topology::NameBudget* names) {
   reader::read_text(text, "in.yaml", {}, sink);
   ingest::Grouping grouping;
   config::KindSettings like_kueue;
-  like_kueue.elastic_topology = false;
+  like_kueue.elastic_topology = like_kueue.grouped_slices = false;
   group_objects(context, ingest::OwnerForest(context), like_kueue, ingest::Keep::kNothing,
                 grouping);
   for (ingest::GangDraft& gang : grouping.gangs) {
-    context.gangs.push_back(workload_of_draft(context, gang));
+    context.gangs.push_back(workload_of_draft(context, gang, like_kueue));
     if (gang.progress.active && context.pods.empty()) context.gangs.back().settled = true;
   }
   return context;

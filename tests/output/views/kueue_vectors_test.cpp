@@ -116,7 +116,7 @@ TEST(KueueVectors, JobsGiveKueuesFieldErrors) {
   std::vector<json> vectors = vectors_of("validation-jobs");
   ASSERT_EQ(vectors.size(), 494U);
   config::KindSettings like_kueue;
-  like_kueue.elastic_topology = false;
+  like_kueue.elastic_topology = like_kueue.grouped_slices = false;
   for (json& vector : vectors) {
     SCOPED_TRACE(vector["id"].dump());
     const Grouped grouped(objects_of(vector), like_kueue);

@@ -37,5 +37,20 @@ TEST(Drift, RecordedAdmissionsStandAndTheObjectsAreNamed) {
   EXPECT_EQ(served.gang("job-waits")->workload->total_pods(), 3);
 }
 
+TEST(DefaultClass, AGangOfASnapshotWithoutItGetsItAndIsNotPreemptedByAnEqualOne) {
+  Served served(false, "", "kueue-0.19");
+  for (const std::string& each : queue_yamls(99)) served.write(each);
+  served.write(node_yaml(0) + job_yaml("old", 1) +
+               "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: WorkloadPriorityClass, metadata: "
+               "{name: default}, value: 500}\n");
+  ASSERT_EQ(served.gang("job-old")->workload->priority, 0);
+  served.take_snapshot();
+  served.setup.profile = "default";
+  served.restart();
+  served.write(job_yaml("new", 1));
+  EXPECT_EQ(served.gang("job-old")->workload->priority, 500);
+  EXPECT_EQ(served.nodes("job-old"), "n0 ");
+}
+
 }  // namespace
 }  // namespace tessera::test

@@ -320,8 +320,10 @@ void Checker::check_progress() {
     for (const auto& [name, owner] : server_.all(resource))
       check_workload(owner, gangs[name], holders.size() > holders.count(name), used);
   }
-  for (const auto& [name, group] : server_.all("podgroups"))
-    check_tree(group, gangs[name], holders.size() > holders.count(name), used);
+  for (const auto& [name, group] : server_.all("podgroups")) {
+    const bool is_native = !field(group, {"spec", "schedulingPolicy"}).is_null();
+    if (!is_native) check_tree(group, gangs[name], holders.size() > holders.count(name), used);
+  }
 }
 
 void Checker::check_usage(const std::map<std::string, std::int64_t>& planned) {

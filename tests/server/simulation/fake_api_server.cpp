@@ -38,6 +38,7 @@ const std::map<std::string, ServedKind>& served_kinds() {
       {"localqueues", {"kueue.x-k8s.io/v1beta2", "LocalQueue", true}},
       {"workloads", {"kueue.x-k8s.io/v1beta2", "Workload", true, true}},
       {"admissionchecks", {"kueue.x-k8s.io/v1beta2", "AdmissionCheck", false, true}},
+      {"workloadpriorityclasses", {"kueue.x-k8s.io/v1beta2", "WorkloadPriorityClass", false, true}},
       {"podgroups", {"scheduling.k8s.io/v1", "PodGroup", true, true}},
       {"queues", {"scheduling.run.ai/v2", "Queue", false, true}},
       {"customresourcedefinitions", {"apiextensions.k8s.io/v1", "CustomResourceDefinition"}},

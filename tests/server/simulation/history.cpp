@@ -53,7 +53,7 @@ class History : public Cluster {
     if (loop.percent(10)) sometime([this] { freeze_pods(); });
     if (has_backlog_) sometime([this] { refill_backlog(); }, 30 * kSecond);
     if (loop.percent(35)) sometime([this] { start_deployment(); }, 20 * kSecond);
-    if (loop.percent(30)) start_tree();
+    if (loop.percent(30) && !has_native_groups()) start_tree();
     if (seed_ % 4 == 0) start_idle_checks();
     if (seed_ % 4 == 1) prepare_large_failovers();
     if (seed_ % 6 == 0) adapters_.emplace(*this);
@@ -114,6 +114,7 @@ class History : public Cluster {
     if (loop.percent(40)) add_cpu_flavor();
     if (loop.percent(50)) controllers.set_start_time(loop.between(kSecond, 15 * kSecond));
     install_deployments();
+    if (has_native_groups()) server.install("podgroups");
     workloads.enforce_backoff_limits();
     controllers.set_taint_delay(loop.between(0, 5 * kSecond));
     for (const int value : {1, 2, 3}) {
@@ -292,6 +293,18 @@ class History : public Cluster {
     if (loop.percent(percent)) sometime(std::move(event));
   }
 
+  /// The simulated API server has either these PodGroups or those of KAI.
+  bool has_native_groups() const { return seed_ % 11 == 3; }
+
+  /// The group may come after its Job.
+  void add_native_group(Json& job) {
+    Json group = named("group-of-" + name_of(job));
+    group["spec"]["schedulingPolicy"]["gang"]["minCount"] = 1;
+    group["spec"]["schedulingConstraints"]["topology"][0]["key"] = kRackLabel;
+    job["spec"]["template"]["spec"]["schedulingGroup"]["podGroupName"] = name_of(group);
+    loop.after(loop.between(0, 3 * kSecond), [=, this] { server.put("podgroups", group); });
+  }
+
   void start_job(JobSpec job) {
     const std::string name = job.name;
     if (loop.percent(15)) job.more_completions = loop.between(1, 3);
@@ -306,6 +319,7 @@ class History : public Cluster {
     if (rare_) rare_->change_workload(job, manifest);
     if (adapters_ && job.way != Way::kBind)
       Adapters::claim(manifest["spec"]["template"], loop.one_of<std::string>({"nic", "rdma"}));
+    if (has_native_groups()) add_native_group(manifest);
     server.put("jobs", manifest);
     maybe(50, [=, this] { workloads.limit_pods(name, INT64_MAX); });
     maybe(40, [=, this] { workloads.finish_job(name); });
@@ -313,7 +327,8 @@ class History : public Cluster {
       maybe(20,
             [=, this] { workloads.finish_pod(any_pod_of(name), !indexed || loop.percent(80)); });
     maybe(5, [=, this] { workloads.fail_job(name); });
-    maybe(5, [=, this] { workloads.orphan(name); });
+    // The checker knows the pods of a PodGroup only through their Job.
+    maybe(has_native_groups() ? 0 : 5, [=, this] { workloads.orphan(name); });
     maybe(10, [=, this] {
       if (calm_ && text(gang_status(name), {"phase"}) == "Waiting")
         workloads.patch(name, {{"spec", {{"suspend", false}}}});
