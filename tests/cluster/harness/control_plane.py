@@ -29,7 +29,10 @@ MUTATING_POLICIES = [
     "--feature-gates=MutatingAdmissionPolicy=true",
     "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
 ]
-SHARED_COUNTERS = ["--feature-gates=DRAPartitionableDevices=true"]
+DEVICE_FEATURES = [
+    "--feature-gates=DRAPartitionableDevices=true,DRAConsumableCapacity=true,"
+    "DRAExtendedResource=true,DRADeviceBindingConditions=true"
+]
 
 
 class ControlPlane:
@@ -98,7 +101,7 @@ class ControlPlane:
             "--service-account-key-file=signing.key",
             "--service-account-signing-key-file=signing.key",
             "--disable-admission-plugins=TaintNodesByCondition",
-            *(MUTATING_POLICIES + SHARED_COUNTERS if kubernetes_minor() >= 34 else []),
+            *(MUTATING_POLICIES + DEVICE_FEATURES if kubernetes_minor() >= 34 else []),
             *(audit if self._audit else []),
             *flags,
         )
@@ -132,7 +135,7 @@ class ControlPlane:
             "leaderElection": {"leaderElect": False},
         }
         (self.folder / "scheduler.json").write_text(json.dumps(config))
-        gates = SHARED_COUNTERS if kubernetes_minor() >= 34 else []
+        gates = DEVICE_FEATURES if kubernetes_minor() >= 34 else []
         return self._start("kube-scheduler", "--config=scheduler.json", "--secure-port=0", *gates)
 
     def kubeconfig(self, name: str, user: Json) -> Path:
