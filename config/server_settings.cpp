@@ -164,7 +164,14 @@ std::vector<ServerField> kubernetes_fields() {
           "kubernetes.leaderElection.leaseDuration", kTime, &Server::lease_duration,
           "A standby takes over when this replica has not renewed the Lease for this long."),
       number_field("kubernetes.leaderElection.retryPeriod", kTime, &Server::retry_period,
-                   "How often the leader renews the Lease, and a standby reads it.")};
+                   "How often the leader renews the Lease, and a standby reads it."),
+      flag_field("kubernetes.provisioning.enabled", &Server::provisions,
+                 "Tessera creates the ProvisioningRequests of its gangs, unless Kueue runs."),
+      number_field(
+          "kubernetes.provisioning.joinTimeout", kTime, &Server::join_timeout,
+          "How long a request may go unaccepted, and how long its nodes may take to join."),
+      number_field("kubernetes.provisioning.settleTime", kTime, &Server::settle_time,
+                   "How long each requested node must be ready before the gang starts.")};
   for (ServerField& each : fields) each.needs_restart = true;
   return fields;
 }

@@ -45,6 +45,8 @@ struct ServerSettings {
   bool reclaim_ignores_budgets = false;
   std::optional<std::int64_t> evict_below_priority;
   std::int64_t bind_timeout = 120 * kNanosPerSecond, max_requests_in_flight = 32;
+  bool provisions = false;
+  std::int64_t join_timeout = 900 * kNanosPerSecond, settle_time = 30 * kNanosPerSecond;
   std::string lease_namespace = "tessera-system", lease_name = "tessera";
   std::int64_t lease_duration = 15 * kNanosPerSecond, retry_period = 2 * kNanosPerSecond;
   std::string labelled_pod;  // Only the flag --label-pod sets it.

@@ -30,6 +30,7 @@ struct GangOrder {
     kCancel,     // The gang keeps the pods that it was to lose.
     kStarted,    // Its pods count as ready.
     kRecovered,  // A pod runs again after the gang has lost a node.
+    kPassCheck,  // WorkloadState::passed_check becomes `check`.
   };
 
   What what = What::kAdopt;
@@ -53,6 +54,7 @@ struct GangOrder {
   /// An order with the ledger of an earlier leader concerns no single gang.
   std::shared_ptr<const UseRecord> use = {};
   bool lost_node = false;  // With kAdopt, this is WorkloadState::lost_node.
+  std::optional<WorkloadCheck> check = {};
 };
 
 }  // namespace tessera::core

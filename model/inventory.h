@@ -110,6 +110,8 @@ struct KaiQueueRecord {
   Where where, parent_where;
 };
 
+inline constexpr std::string_view kProvisioningController = "kueue.x-k8s.io/provisioning-request";
+
 struct AdmissionCheckRecord {
   std::string name, controller;
   bool active = true;

@@ -48,7 +48,8 @@ struct Workload {
   /// "namespace/name" of the ComputeDomain that its pods claim, if they claim exactly one. Gangs
   /// with the same value should share an NVLink domain.
   std::string claimed_domain;
-  std::int64_t claimed_nodes = 0;       // This is the numNodes of that ComputeDomain.
+  std::int64_t claimed_nodes = 0;  // This is the numNodes of that ComputeDomain.
+  bool claims_gpus = false;  // Its pods get GPUs through claims. This is set only in a cluster.
   std::vector<Amounts> quota_requests;  // per pod set, one pod, quota side
   /// Per pod set, a number for its containers: equal numbers mean equal containers. Empty: unknown.
   std::vector<std::uint32_t> templates;

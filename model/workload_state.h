@@ -53,12 +53,14 @@ struct WorkloadState {
   // What it holds.
   std::shared_ptr<const Admission> admission;
   std::vector<std::string> checks;  // admission checks that the admission needs
-  std::int64_t admissions = 0;      // how often it was admitted, or its admission changed
-  std::uint64_t given = 0;          // hash of the last admission that came as a fact
-  bool theirs = false;              // `admission` is that one
-  std::vector<BrokenHost> broken;   // hosts of `admission`
-  std::vector<Move> moves;          // if a replacement was the last change of `admission`
-  bool replaced = false;            // a workload slice has taken its pods over, so it is finished
+  /// The connector has found this check ready. That ends with the admission.
+  std::optional<WorkloadCheck> passed_check;
+  std::int64_t admissions = 0;     // how often it was admitted, or its admission changed
+  std::uint64_t given = 0;         // hash of the last admission that came as a fact
+  bool theirs = false;             // `admission` is that one
+  std::vector<BrokenHost> broken;  // hosts of `admission`
+  std::vector<Move> moves;         // if a replacement was the last change of `admission`
+  bool replaced = false;           // a workload slice has taken its pods over, so it is finished
   // The engine's phase of a gang that holds something: Admitted, Running or Evicting.
   bool started = false;                    // all its pods were ready
   std::int64_t unready_since = INT64_MIN;  // as of WorkloadStatus
@@ -106,6 +108,7 @@ struct WorkloadState {
   bool checks_are_ready() const {
     const std::vector<WorkloadCheck>& states = workload->status.checks;
     return admission && std::all_of(checks.begin(), checks.end(), [&](const std::string& name) {
+             if (passed_check && passed_check->name == name) return true;
              return std::any_of(states.begin(), states.end(), [&](const WorkloadCheck& each) {
                return each.name == name && each.state == CheckState::kReady;
              });

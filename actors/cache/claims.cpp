@@ -43,7 +43,9 @@ std::vector<std::vector<std::uint32_t>> hosts_by_group(
 const topology::TopologySpec* find_topology(std::span<const topology::TopologySpec> topologies,
                                             const solver::GangGroup& group) {
   const std::string& name = group.topology.topology;
-  if (name.empty()) return topologies.size() == 1 ? &topologies.front() : nullptr;
+  // A gang that was admitted before any node existed still has the name that its user wrote.
+  if (topologies.size() == 1 && (name.empty() || topologies[0].derived)) return &topologies.front();
+  if (name.empty()) return nullptr;
   const auto at = std::find_if(topologies.begin(), topologies.end(),
                                [&](const auto& each) { return each.name == name; });
   return at == topologies.end() ? nullptr : &*at;

@@ -30,6 +30,24 @@ const topology::TopologySpec* find_topology(const std::vector<topology::Topology
   return derived;
 }
 
+bool lacks_topologies(const Inventory& inventory) {
+  return std::all_of(inventory.topologies.begin(), inventory.topologies.end(),
+                     [](const auto& each) { return each.name == kAddedTopology; });
+}
+
+bool is_provisioned(const Inventory& inventory, const std::string& flavor) {
+  for (const AdmissionCheckRecord& check : inventory.checks) {
+    if (check.controller != kProvisioningController) continue;
+    for (const ClusterQueueRecord& queue : inventory.cluster_queues) {
+      const auto own = queue.checks.find(check.name);
+      if (own == queue.checks.end()) continue;
+      const auto& flavors = own->second;
+      if (flavors.empty() || std::count(flavors.begin(), flavors.end(), flavor) > 0) return true;
+    }
+  }
+  return false;
+}
+
 Flavor default_flavor(const Inventory& inventory) {
   Flavor flavor;
   flavor.record.name = "default";
@@ -100,6 +118,7 @@ std::optional<FlavorRejection> topology_mismatch(const Flavor& flavor, const sol
     rejection.kind = Kind::kNoTopology;
     return rejection;
   }
+  if (flavor.awaits_levels) return std::nullopt;
   if (const auto unknown = first_unknown_level(*flavor.topology, pod_set.topology)) {
     rejection.kind = Kind::kUnknownLevel;
     rejection.level = *unknown;
@@ -118,6 +137,9 @@ std::vector<Flavor> resolve_flavors(const Inventory& inventory) {
     if (flavor.topology_aware()) {
       const auto* found = find_topology(inventory.topologies, record.topology);
       if (found) flavor.topology = *found;
+      const bool is_derived = found == nullptr ? lacks_topologies(inventory) : found->derived;
+      flavor.awaits_levels = is_derived && is_provisioned(inventory, record.name);
+      if (flavor.awaits_levels && !found) flavor.topology = flat_topology();
     }
     flavors.push_back(std::move(flavor));
   }

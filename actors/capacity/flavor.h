@@ -29,6 +29,8 @@ struct Flavor {
   Symbol name;  // record.name
   std::optional<topology::TopologySpec>
       topology;  // of a topology flavor; absent when it does not exist
+  /// Its nodes come on request and its topology is derived, so they may bring further levels.
+  bool awaits_levels = false;
 
   bool topology_aware() const { return !record.topology.empty(); }
   bool is_any_node() const { return record.name == kAnyNodeFlavor; }

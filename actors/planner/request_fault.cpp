@@ -62,6 +62,7 @@ std::optional<FlavorRejection> level_fault(const Workload& workload, const PlanQ
   for (const FlavorId id : topology_flavors(queue, flavors)) {
     const Flavor& flavor = flavors[index(id)];
     if (mismatch(flavor, workload.gang, i, queue.topology_only, true)) continue;
+    if (flavor.awaits_levels) return std::nullopt;
     auto resolved = solver::resolve(pod_set.topology, *flavor.topology);
     auto* refusal = std::get_if<solver::Refusal>(&resolved);
     if (!refusal) return std::nullopt;

@@ -159,7 +159,7 @@ PlanQueue Directory::resolve(const ClusterQueueRecord& record, const Ledger& led
   if (!inventory_->checks.empty()) queue.checks = record.checks;
   for (const auto& [name, flavors] : queue.checks) {
     const AdmissionCheckRecord* check = find_record(checks_, name);
-    if (check != nullptr && check->controller == "kueue.x-k8s.io/provisioning-request")
+    if (check != nullptr && check->controller == kProvisioningController)
       queue.provisioning.insert(name);
   }
   find_inactive(record, ledger, queue);

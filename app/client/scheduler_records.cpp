@@ -132,8 +132,9 @@ bool may_list(Remote& cluster, const char* path) {
 }  // namespace
 
 bool RecordedGang::competes() const {
-  static const std::set<std::string> kHeld = {
-      "Inactive", "Invalid", "Gated", "Bypassed", "QueueMissing", "QueueStopped", "Namespace"};
+  static const std::set<std::string> kHeld = {"Inactive",  "Invalid",       "Gated",
+                                              "Bypassed",  "QueueMissing",  "QueueStopped",
+                                              "Namespace", "AdmissionCheck"};
   return record.outcome != core::Outcome::kPlaced && !kHeld.contains(record.reason);
 }
 

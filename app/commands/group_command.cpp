@@ -130,7 +130,8 @@ void add_group(CLI::App& app, Run& run) {
       ->check(CLI::IsMember({"kueue", "kai"}));
   auto* pods = command->add_flag("--pods", flags->pods, "List the pods that each gang expects")
                    ->excludes(as);
-  command->add_flag("--inject", flags->inject, "Add KAI_SEGMENT_INDEX to pods of segments")
+  command
+      ->add_flag("--inject", flags->inject, "Add KAI_SEGMENT_INDEX to pods of segments and slices")
       ->needs(pods);
   command
       ->add_flag("--explain", flags->explain,

@@ -193,7 +193,7 @@ void tell_only_quota(const core::OfflineScheduler& engine, const std::vector<Dec
   for (const Decision& decision : decisions) {
     if (decision.outcome != Outcome::kPlaced) continue;
     for (const core::PodSetDecision& pod_set : decision.pod_sets) {
-      if (pod_set.count == 0 || !pod_set.topology_flavor.empty()) continue;
+      if (pod_set.count == 0 || pod_set.delayed || !pod_set.topology_flavor.empty()) continue;
       only_quota.add(engine.inventory().workloads[decision.workload], pod_set.flavors);
     }
     only_quota.end_gang();

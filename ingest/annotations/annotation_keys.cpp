@@ -71,8 +71,9 @@ constexpr std::string_view kJobAnnotations[] = {
     annotation::kMinParallelism,   annotation::kCheckpointInterval, annotation::kMaxPatience};
 
 /// The connector adds these to each pod, so a search for similar keys would be costly.
-constexpr std::string_view kConnectorKeys[] = {annotation::kScheduled, annotation::kRefused,
-                                               annotation::kClusterQueue, annotation::kFlavors};
+constexpr std::string_view kConnectorKeys[] = {
+    annotation::kScheduled, annotation::kRefused,  annotation::kClusterQueue, annotation::kFlavors,
+    annotation::kRank,      annotation::kGangPath, annotation::kSegmentIndex};
 
 /// Keys that Kueue reads from pods that no job owns.
 constexpr std::string_view kPodGroupLabel = "kueue.x-k8s.io/pod-group-name";
@@ -164,13 +165,21 @@ bool is_topology_annotated(const TextMap& annotations) {
 
 void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header,
                                 reader::Value metadata, const std::string& path,
-                                const std::string& template_path) {
+                                const std::string& template_path, bool has_several_roles) {
   const reader::Value annotations = metadata["annotations"];
   for (reader::Value v = annotations.first(); v; v = v.next()) {
     if (!is_in(v.key(), kTopologyKeys) && v.key() != annotation::kBalance) continue;
+    const bool is_required = v.key() == annotation::kRequired;
+    const bool means_all_roles =
+        has_several_roles && (is_required || v.key() == annotation::kPreferred);
+    const std::string for_all_roles =
+        std::string(". For one domain that holds all roles, write kai.scheduler/topology-") +
+        (is_required ? "required" : "preferred") +
+        "-placement here, and give the roles KAI's annotations too";
     context.warning(header, v, member(path + ".annotations", v.key()),
                     "has no effect here: it is read from the pod template (write it at " +
-                        member(template_path + ".annotations", v.key()) + ")");
+                        member(template_path + ".annotations", v.key()) + ")" +
+                        (means_all_roles ? for_all_roles : ""));
   }
 }
 

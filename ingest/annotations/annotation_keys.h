@@ -44,6 +44,9 @@ inline constexpr std::string_view kLwsSubgroupExclusive =
 /// On the leader pod of a LeaderWorkerSet with subgroups.
 inline constexpr std::string_view kLwsSubgroupType =
     "leaderworkerset.sigs.k8s.io/subgroup-policy-type";
+/// A released pod reads its place in the gang from these.
+inline constexpr std::string_view kRank = "tessera.dev/rank", kGangPath = "tessera.dev/gang-path",
+                                  kSegmentIndex = "tessera.dev/segment-index";
 /// The Kubernetes connector adds these two to its copies of objects. The first is "true" on a pod
 /// or job that Tessera schedules, and "false" on a suspended job that it may not resume. The second
 /// says why the object cannot start.
@@ -65,7 +68,7 @@ bool is_topology_annotated(const TextMap& annotations);
 /// belong: `template_path` ("spec.template.metadata").
 void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header,
                                 reader::Value metadata, const std::string& path,
-                                const std::string& template_path);
+                                const std::string& template_path, bool has_several_roles = false);
 
 /// Warns of labels and annotations in `metadata` of a pod template or job template that are read
 /// from the job itself, unless it has them too; and of those of a pod group.

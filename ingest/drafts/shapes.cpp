@@ -139,6 +139,31 @@ ExpectedPod expected_pod(const GangDraft& gang, const PodRole& role, std::int64_
   return pod;
 }
 
+std::vector<std::pair<const GroupDraft*, core::LeafPlace>> leaf_places(const GangDraft& gang) {
+  std::map<const GroupDraft*, std::int64_t> given;
+  for (const GangMember& each : gang.members) ++given[each.leaf];
+  std::map<const GroupDraft*, core::LeafPlace> above;
+  std::vector<std::pair<const GroupDraft*, core::LeafPlace>> leaves;
+  std::int64_t rank = 0;
+  for_each_group(std::as_const(gang.shape->root), [&](const GroupDraft& group) {
+    core::LeafPlace place = above[&group];
+    if (group.segment) place.segment = group.segment;
+    for (const GroupDraft& child : group.children) {
+      above[&child] = {place.path == "." ? child.name : place.path + "/" + child.name, 0,
+                       place.segment};
+    }
+    if (!group.is_leaf()) return;
+    const PodRole& role = gang.shape->roles[group.role];
+    const std::vector<solver::SliceLayer>& layers = role.pods.topology.layers;
+    place.first_rank = rank;
+    place.first_of_role = group.first;
+    place.slice_size = layers.empty() ? 0 : layers[0].size;
+    rank += std::max(role.spec ? 0 : given[&group], role.given ? 0 : group.count);
+    leaves.emplace_back(&group, std::move(place));
+  });
+  return leaves;
+}
+
 bool is_flat(const GangShape& shape) {
   bool flat = true;
   for_each_group(shape.root, [&](const GroupDraft& group) {
@@ -168,7 +193,8 @@ SharedShape finish_shape(Reading& in, GangShape shape, bool segments) {
   if (in.gangs.empty() && !shape.roles.empty() && shape.roles.back().spec &&
       !in.header->annotations.empty()) {
     warn_misplaced_annotations(in.context, *in.header, in.root.value["metadata"],
-                               in.root["metadata"].path, shape.roles.back().metadata_path);
+                               in.root["metadata"].path, shape.roles.back().metadata_path,
+                               shape.roles.size() > 1);
   }
   return std::make_shared<GangShape>(std::move(shape));
 }

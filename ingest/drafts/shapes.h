@@ -11,6 +11,7 @@
 
 #include "ingest/drafts/roles.h"
 #include "ingest/drafts/segments.h"
+#include "model/gang_seat.h"
 
 namespace tessera::ingest {
 
@@ -32,6 +33,9 @@ std::string name_of_pod(const WorkloadKind* kind, const core::Origin& origin,
 
 /// The pod of that rank in a role of the gang, as its controller will make it.
 ExpectedPod expected_pod(const GangDraft& gang, const PodRole& role, std::int64_t rank);
+
+/// Returns the leaves in the order of the gang's ranks.
+std::vector<std::pair<const GroupDraft*, core::LeafPlace>> leaf_places(const GangDraft& gang);
 
 /// True if pod sets alone say all that the shape asks for.
 bool is_flat(const GangShape& shape);

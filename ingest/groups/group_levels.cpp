@@ -115,7 +115,12 @@ std::optional<int> GroupLevels::level(const TopologySpec& topology, std::optiona
     name = topology.levels[static_cast<std::size_t>(*found)].label;
     return found;
   }
-  if (topology.derived && context_.further_levels.contains(*name)) return std::nullopt;
+  const std::vector<core::AdmissionCheckRecord>& checks = context_.inventory.checks;
+  const bool may_come_with_nodes = std::any_of(checks.begin(), checks.end(), [](const auto& each) {
+    return each.controller == core::kProvisioningController;
+  });
+  if (topology.derived && (may_come_with_nodes || context_.further_levels.contains(*name)))
+    return std::nullopt;
   std::vector<std::string> shown, known;
   for (const topology::TopologyLevel& one : topology.levels) {
     shown.push_back(one.alias.empty() ? one.label.str() : one.alias);

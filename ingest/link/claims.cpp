@@ -258,6 +258,8 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
         (needs.compute_domain.empty() || !workload.base_gang.empty()))
       claimed =
           own.compute_domain + (needs.compute_domain.empty() ? "" : " of " + workload.base_gang);
+    if (context.expects_pods && own.use.room.get(topology::gpu_resource()) > 0)
+      workload.claims_gpus = true;
     workload.claimed_nodes = std::max(workload.claimed_nodes, own.domain_nodes);
     for (std::string& phrase : own.not_honoured) add_not_honoured(workload, std::move(phrase));
     if (!own.compute_domain.empty()) domains[own.compute_domain].insert(pod_set.name);

@@ -136,6 +136,7 @@ class Linker {
   std::optional<std::size_t> pod_group_of(const GangDraft& gang) const;
   void join(Linked& into, const GangDraft& gang);
   void join(Linked& into, PodGroups::Gang gang);
+  void add_members(const GangDraft& gang, bool own);
   void add_pod(std::size_t at);
   void add_managed_pod(std::size_t at, std::size_t owner);
   std::optional<std::size_t> workload_of(std::size_t pod) const;
@@ -163,6 +164,7 @@ class Linker {
     bool in_leaf = false;
     std::string pod_set = {};  // of a managed pod, as the next
     std::int64_t rank = -1;
+    std::shared_ptr<const core::LeafPlace> place = {};
   };
   std::vector<Member> members_;  // parallel to the pods
   std::vector<core::PodRecord> bound_;
@@ -312,11 +314,23 @@ void Linker::add_gang(GangDraft& gang, const config::KindSettings& settings) {
     if (owners_.job(node) != nullptr && owners_.header(node).role == Role::kRequest)
       linked.role = Role::kRequest;
   }
+  add_members(gang, own);
+}
+
+/// `own` is false if a Workload object or a PodGroup of KAI stands for the gang.
+void Linker::add_members(const GangDraft& gang, bool own) {
+  Linked& linked = linked_[gang.workload];
+  std::map<const GroupDraft*, std::shared_ptr<const core::LeafPlace>> places;
+  if (linked.marks.managed && !linked.of_pods && !gang.members.empty()) {
+    for (auto& [leaf, place] : leaf_places(gang))
+      places.emplace(leaf, std::make_shared<core::LeafPlace>(std::move(place)));
+  }
   for (const GangMember& each : gang.members) {
-    members_[position(*each.pod)] = {at, own && each.leaf != nullptr};
+    members_[position(*each.pod)] = {gang.workload, own && each.leaf != nullptr};
     if ((each.pod->managed || linked.marks.managed) && each.leaf != nullptr) {
       Member& member = members_[position(*each.pod)];
       std::tie(member.pod_set, member.rank) = seat_of(*gang.shape, each, linked.workload);
+      member.place = places[each.leaf];
     }
     const bool counts = own && (linked.of_pods || gang.subject->kind == "Pod");
     if (counts && each.pod->header.role == Role::kRequest) linked.role = Role::kRequest;
@@ -536,7 +550,7 @@ LinkedWorkloads Linker::link(const config::KindSettings& settings) {
     result.seats.push_back({pod.namespace_name, pod.name, pod.uid,
                             context_.inventory.workloads[linked_[owner].position].key(),
                             member.of ? member.pod_set : std::string(pod.label(kLeafLabel)),
-                            member.rank});
+                            member.rank, nullptr, member.place});
     const PodObject& own = context_.pods[at];
     result.seated.push_back({linked_[owner].position, own.managed ? own.asked : nullptr, own.in_use,
                              pod.deleted, linked_[owner].of_pods, own.needs});

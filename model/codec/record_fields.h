@@ -95,8 +95,8 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("lostSince", &WorkloadState::lost_since, INT64_MIN),
     field("managed", &WorkloadState::managed), field("message", &WorkloadState::message),
     field("moves", &WorkloadState::moves), field("ofPods", &WorkloadState::of_pods),
-    field("overdue", &WorkloadState::overdue), field("preempted", &WorkloadState::preempted),
-    field("promise", &WorkloadState::promise),
+    field("overdue", &WorkloadState::overdue), field("passedCheck", &WorkloadState::passed_check),
+    field("preempted", &WorkloadState::preempted), field("promise", &WorkloadState::promise),
     field("queuedAt", &WorkloadState::queued_at, INT64_MIN),
     field("readyWithdrawn", &WorkloadState::ready_withdrawn),
     field("reason", &WorkloadState::reason), field("replaced", &WorkloadState::replaced),
@@ -110,22 +110,22 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("unreadySince", &WorkloadState::unready_since, INT64_MIN),
     field("version", &WorkloadState::version), field("workload", &WorkloadState::workload));
 template <>
-inline constexpr std::array<std::string_view, 11> kNames<GangOrder::What> = {
+inline constexpr std::array<std::string_view, 12> kNames<GangOrder::What> = {
     "Adopt",  "Evict",  "Stopped", "Activate", "Deactivate", "AvoidNothing",
-    "Report", "Revise", "Cancel",  "Started",  "Recovered"};
-static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kRecovered));
+    "Report", "Revise", "Cancel",  "Started",  "Recovered",  "PassCheck"};
+static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kPassCheck));
 template <>
 inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("active", &GangOrder::active, true), field("admission", &GangOrder::admission),
     field("admissions", &GangOrder::admissions),
     field("admittedAt", &GangOrder::admitted_at, INT64_MIN), field("avoid", &GangOrder::avoid),
-    field("evicting", &GangOrder::evicting), field("facts", &GangOrder::facts),
-    field("lostNode", &GangOrder::lost_node), field("promise", &GangOrder::promise),
-    field("reason", &GangOrder::reason), field("requeueAt", &GangOrder::requeue_at, INT64_MIN),
-    field("requeues", &GangOrder::requeues), field("shed", &GangOrder::shed),
-    field("started", &GangOrder::started), field("terms", &GangOrder::terms),
-    field("uid", &GangOrder::uid), field("use", &GangOrder::use), field("what", &GangOrder::what),
-    field("workload", &GangOrder::workload));
+    field("check", &GangOrder::check), field("evicting", &GangOrder::evicting),
+    field("facts", &GangOrder::facts), field("lostNode", &GangOrder::lost_node),
+    field("promise", &GangOrder::promise), field("reason", &GangOrder::reason),
+    field("requeueAt", &GangOrder::requeue_at, INT64_MIN), field("requeues", &GangOrder::requeues),
+    field("shed", &GangOrder::shed), field("started", &GangOrder::started),
+    field("terms", &GangOrder::terms), field("uid", &GangOrder::uid), field("use", &GangOrder::use),
+    field("what", &GangOrder::what), field("workload", &GangOrder::workload));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
     field("anew", &StoredObject::anew), field("apiVersion", &StoredObject::api_version),

@@ -193,7 +193,7 @@ inline constexpr auto kFields<Workload> = fields<Workload>(
     field("baseGang", &Workload::base_gang),
     field("checkpointInterval", &Workload::checkpoint_interval),
     field("claimedDomain", &Workload::claimed_domain),
-    field("claimedNodes", &Workload::claimed_nodes),
+    field("claimedNodes", &Workload::claimed_nodes), field("claimsGpus", &Workload::claims_gpus),
     field("computeDomain", &Workload::compute_domain),
     field("created", &Workload::created, INT64_MIN), field("elastic", &Workload::elastic),
     field("gang", &Workload::gang),

@@ -124,7 +124,8 @@ std::string placed_text(const ClusterView& cluster, const Decision& decision,
       where += " on " + placement_text(*view, placed.placement, names, options.fold_hosts,
                                        most_characters(options));
     }
-    if (view == nullptr && placed.count > 0)
+    if (placed.delayed) where += "  (its nodes are assigned when they have been provisioned)";
+    if (view == nullptr && placed.count > 0 && !placed.delayed)
       where += "  (only quota was checked: its flavor names no topology)";
     out += labelled(i == 0 ? "placed" : "", where);
   }

@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 
 #include "ingest/drafts/shapes.h"
-#include "output/views/tree_view.h"
 
 namespace tessera::output {
 namespace {
@@ -17,29 +16,29 @@ using ingest::ExpectedPod;
 /// Calls `visit(pod, path of its leaf, rank in the gang)`.
 template <class Visit>
 void for_each_expected_pod(const ingest::GangDraft& gang, bool inject, const Visit& visit) {
-  std::map<const ingest::GroupDraft*, std::optional<std::int64_t>> segments;  // of the parent
   std::map<const ingest::GroupDraft*, std::vector<const ingest::ObjectHeader*>> given;
   for (const ingest::GangMember& each : gang.members) given[each.leaf].push_back(&each.pod->header);
-  std::int64_t rank = 0;
-  for_each_path(gang.shape->root, [&](const ingest::GroupDraft& group, const std::string& path) {
-    const std::optional<std::int64_t> segment = group.segment ? group.segment : segments[&group];
-    for (const ingest::GroupDraft& child : group.children) segments[&child] = segment;
-    if (!group.is_leaf()) return;
-    const ingest::PodRole& role = gang.shape->roles[group.role];
+  for (const auto& [leaf, of_leaf] : ingest::leaf_places(gang)) {
+    const core::LeafPlace& place = of_leaf;
+    const ingest::PodRole& role = gang.shape->roles[leaf->role];
     std::int64_t i = 0;
-    for (; !role.spec && i < std::ssize(given[&group]); ++i) {
-      const ingest::ObjectHeader& pod = *given[&group][static_cast<std::size_t>(i)];
-      visit(ExpectedPod{&role, i, pod.name, pod.labels, {}, {}}, path, rank++);
-    }
-    for (; i < group.count && !role.given; ++i) {
-      ExpectedPod pod = ingest::expected_pod(gang, role, group.first + i);
-      for (ExpectedPod::Container& container : pod.containers) {
-        if (inject && segment)
-          container.environment["KAI_SEGMENT_INDEX"] = std::to_string(*segment);
+    const auto show = [&](ExpectedPod pod) {
+      if (const std::optional<std::int64_t> segment = place.segment_of(i)) {
+        const std::string index = std::to_string(*segment);
+        pod.annotations[std::string(ingest::annotation::kSegmentIndex)] = index;
+        for (ExpectedPod::Container& container : pod.containers) {
+          if (inject) container.environment["KAI_SEGMENT_INDEX"] = index;
+        }
       }
-      visit(pod, path, rank++);
+      visit(pod, place.path, place.first_rank + i);
+    };
+    for (; !role.spec && i < std::ssize(given[leaf]); ++i) {
+      const ingest::ObjectHeader& pod = *given[leaf][static_cast<std::size_t>(i)];
+      show({&role, i, pod.name, pod.labels, {}, {}});
     }
-  });
+    for (; i < leaf->count && !role.given; ++i)
+      show(ingest::expected_pod(gang, role, leaf->first + i));
+  }
 }
 
 std::string pairs_text(const ingest::TextMap& pairs) {
@@ -85,8 +84,8 @@ void write_expected_pods(const std::vector<ShownGang>& gangs, bool inject, const
                           {"labels", pod.labels},
                           {"annotations", pod.annotations}};
           metadata["annotations"]["tessera.dev/workload"] = gang.workload.name;
-          metadata["annotations"]["tessera.dev/gang-path"] = path;
-          metadata["annotations"]["tessera.dev/rank"] = std::to_string(rank);
+          metadata["annotations"][ingest::annotation::kGangPath] = path;
+          metadata["annotations"][ingest::annotation::kRank] = std::to_string(rank);
           Object containers = Object::array();
           for (const ExpectedPod::Container& each : pod.containers) {
             containers.push_back({{"name", each.name}, {"env", Object::array()}});

@@ -2,7 +2,7 @@
 // The pods that gangs expect, in the order of gang and rank, as `tessera group --pods` lists them.
 //
 // Needs Keep::kTemplates. Of the environment only what a controller adds is shown, never what the
-// user wrote. `inject`: pods of segments get KAI_SEGMENT_INDEX.
+// user wrote. `inject`: pods of segments and slices get KAI_SEGMENT_INDEX.
 #pragma once
 
 #include <vector>

@@ -136,6 +136,9 @@ void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::
     case OrderKind::kRecovered:
       gang.lost_node = false;
       return;
+    case OrderKind::kPassCheck:
+      gang.passed_check = order.check;
+      return;
     case OrderKind::kStarted:
     case OrderKind::kReport:
       return;
@@ -169,6 +172,7 @@ void release(core::WorkloadState& gang, std::int64_t now) {
   gang.facts.lost_slots = 0;
   gang.growth_reason = core::Reason::kNone;
   gang.checks.clear();
+  gang.passed_check.reset();
   gang.broken.clear();
   gang.moves.clear();
   gang.unready_since = gang.lost_since = INT64_MIN;

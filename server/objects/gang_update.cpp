@@ -366,6 +366,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.protection = std::max(status.protection, gang.facts.protection);
   status.suspect_nodes = gang.facts.suspect_nodes;
   status.budgets = gang.facts.budgets;
+  if (gang.passed_check) status.checks.push_back(*gang.passed_check);
   status.spares_others = gang.facts.never_preempts;
   if (out.held_by.empty())
     out.held_by = gang.facts.awaits_pods ? core::kMissingPods : gang.facts.held_by;

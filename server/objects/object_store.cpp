@@ -18,6 +18,14 @@
 namespace tessera::live {
 namespace {
 
+std::uint64_t hash_of(const core::LeafPlace& place) {
+  std::uint64_t hash = core::text_hash(place.path);
+  for (const std::int64_t number :
+       {place.first_rank, place.segment.value_or(-1), place.first_of_role, place.slice_size})
+    hash = hash * 31 + static_cast<std::uint64_t>(number);
+  return hash;
+}
+
 using Entry = ObjectStore::Entry;
 
 std::vector<const Object*> objects_of(const std::vector<Entry*>& family) {
@@ -669,7 +677,7 @@ void ObjectStore::take_seats(std::vector<core::GangSeat> seats, const Names& ren
     const std::uint64_t hash =
         core::text_hash(seat.pod_uid + seat.gang + seat.pod_set + " " + std::to_string(seat.rank)) +
         core::amounts_hash(seat.shape->request) + core::amounts_hash(seat.shape->quota) +
-        seat.shape->filter.hash();
+        seat.shape->filter.hash() + (seat.place ? hash_of(*seat.place) : 0);
     if (std::exchange(entries_.at(pod_kind().key(seat.namespace_name, seat.pod))->seat, hash) !=
         hash)
       derived_.seats.push_back(std::move(seat));

@@ -30,6 +30,7 @@ bool checks_differ(const core::WorkloadState& before, const core::WorkloadState&
     only.status.checks = gang.workload->status.checks;
     return core::text_of_value(only);
   };
+  if (before.passed_check.has_value() != after.passed_check.has_value()) return true;
   return before.workload != after.workload && !after.workload->status.checks.empty() &&
          text(before) != text(after);
 }
