@@ -15,6 +15,7 @@
 #include "server/kubernetes/acting/warnings.h"
 #include "server/kubernetes/leading/role_label.h"
 #include "server/kubernetes/leading/use_store.h"
+#include "server/kubernetes/provisioning/provisioner.h"
 #include "server/service/log.h"
 
 namespace tessera::kubernetes {
@@ -112,7 +113,9 @@ class Connector::State : public Mirror::Listener {
   void follow(const server::Basis& basis) {
     warnings_.configure(basis.settings->fair_use);
     gangs_.configure(basis);
-    if (mirror_.configure(basis)) gangs_.wake_namespace("");
+    const bool has_other_queues = mirror_.configure(basis);
+    // A gang that waits for nodes must also hear of a change of its queue's checks.
+    if (has_other_queues || mirror_.provisioning() != nullptr) gangs_.wake_namespace("");
     definitions_ = basis.definitions;
     had_queues_ = had_queues_ || (ready_ && definitions_->has_queues);
   }
@@ -162,6 +165,9 @@ class Connector::State : public Mirror::Listener {
       if (!names.contains(kind)) write_log(LogLevel::kInfo, kind + " are no longer unavailable");
     }
     mirror_.set_unreadable(unreadable);
+    if (ProvisioningCatalog* catalog = mirror_.provisioning();
+        catalog != nullptr && catalog->set_unavailable(unavailable_))
+      gangs_.wake_namespace("");
     ports_.metrics.set_sources(sources_.ages(), std::move(names));
     // A kind that has just been discovered counts as unreadable until its objects are known.
     if (phase_ == Phase::kLeading && sources_.loaded() && visibility() != visibility_)
@@ -270,6 +276,8 @@ class Connector::State : public Mirror::Listener {
                              : kueue                              ? KueueState::kRuns
                              : settings_.suspended_jobs == "Auto" ? KueueState::kReplaced
                                                                   : KueueState::kAbsent;
+    if (ProvisioningCatalog* catalog = mirror_.provisioning())
+      sources_.watch_also(catalog->follow_discovery(found.served, state == KueueState::kRuns));
     if (!mirror_.set_kueue(state)) return;
     relists_ = true;
     if (state == KueueState::kRuns && settings_.suspended_jobs == "Auto" && !observes())
@@ -366,7 +374,7 @@ class Connector::State : public Mirror::Listener {
   Feed feed_{{ports_.runtime, ports_.scheduler, actor_, std::bind_front(&State::report, this),
               std::bind_front(&ManifestWarnings::set, &manifest_warnings_)}};
   Mirror mirror_{{observes() ? "" : settings_.scheduler_name, settings_.reclaim_ignores_budgets,
-                  settings_.evict_below_priority},
+                  settings_.evict_below_priority, settings_.provisions && !observes()},
                  ports_.runtime,
                  feed_,
                  *this};
@@ -380,7 +388,8 @@ class Connector::State : public Mirror::Listener {
   GangActors gangs_{actor_,
                     {settings_, ports_.runtime, ports_.api, sources_, mirror_, feed_, lease_,
                      Summaries(ports_.runtime, ports_.scheduler, actor_), ports_.metrics,
-                     [this](Event event) { events_.add(std::move(event)), send_events(); }}};
+                     [this](Event event) { events_.add(std::move(event)), send_events(); }},
+                    mirror_.provisioning() == nullptr ? NodeOrdersFactory() : make_provisioner};
   StandIns stand_ins_{mirror_, feed_};
   UseStore use_store_{{settings_.lease_namespace, settings_.lease_name},
                       {ports_.runtime, ports_.api, actor_, lease_,

@@ -66,6 +66,39 @@ spec:
               recovering:
                 description: The gang has lost a node and has at least replacement.protectedGpus GPUs, so it goes first and may evict smaller gangs.
                 type: boolean
+              provisioning:
+                description: The gang's attempts to get nodes through a ProvisioningRequest.
+                type: object
+                properties:
+                  attempt:
+                    description: The number of the latest attempt. It only rises.
+                    type: integer
+                  failures:
+                    description: How many attempts have failed since the gang last started or was activated.
+                    type: integer
+                  lastFailure:
+                    description: Why the last of them failed.
+                    type: string
+                  retryAt:
+                    description: When the next attempt may begin after a failure.
+                    type: string
+                  request:
+                    description: The name of the ProvisioningRequest, until it is deleted.
+                    type: string
+                  className:
+                    description: Its provisioning class.
+                    type: string
+                  podTemplates:
+                    description: The number of its PodTemplates.
+                    type: integer
+                  managedResources:
+                    description: Nodes are requested for the pods that use one of these. Without the list, they are requested for all pods.
+                    type: array
+                    items: {type: string}
+                  nodeSelector:
+                    description: The labels of the provisioned nodes.
+                    type: object
+                    additionalProperties: {type: string}
               restarts:
                 description: The time that the admitted gang has spent without a running pod. Its restarts share one replacement.maxWait.
                 type: object
@@ -83,7 +116,7 @@ spec:
                 description: The leaseTransitions of the Lease when this status was written.
                 type: integer
               admission:
-                description: The booked quota and nodes. It is absent while the gang waits.
+                description: The booked quota and nodes. While the gang waits, it is absent or has only the quota for a ProvisioningRequest.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               requeueState:

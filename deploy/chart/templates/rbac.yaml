@@ -27,6 +27,11 @@ rules:
 {{- if eq (toString .Values.config.kubernetes.reclaimIgnoresBudgets) "true" }}
 - {apiGroups: [""], resources: [pods], verbs: [delete]}
 {{- end }}
+{{- if eq (toString (dig "provisioning" "enabled" false .Values.config.kubernetes)) "true" }}
+- {apiGroups: [kueue.x-k8s.io], resources: [provisioningrequestconfigs], verbs: [get, list, watch]}
+- {apiGroups: [autoscaling.x-k8s.io], resources: [provisioningrequests], verbs: [get, list, watch, create, delete]}
+- {apiGroups: [""], resources: [podtemplates], verbs: [create, delete]}
+{{- end }}
 - {apiGroups: [events.k8s.io], resources: [events], verbs: [create]}
 - {apiGroups: [kueue.x-k8s.io], resources: [workloads/status], verbs: [patch]}
 - {apiGroups: [scheduling.k8s.io], resources: [podgroups/status], verbs: [patch]}

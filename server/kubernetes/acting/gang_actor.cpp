@@ -27,7 +27,8 @@ bool is_reduction(const core::GangOrder& order, const core::WorkloadState& gang)
 
 }  // namespace
 
-GangActor::GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited)
+GangActor::GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited,
+                     const NodeOrdersFactory& node_orders)
     : shared_(shared),
       actor_(std::move(actor)),
       calls_(std::make_shared<Calls>(shared.runtime, shared.api, shared.sources, actor_,
@@ -40,6 +41,10 @@ GangActor::GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherit
       announced_(inherited),
       changed_at_(calls_->now()) {
   if (record_.current() != nullptr) notices_.assume(*record_.current());
+  if (node_orders) {
+    provisioner_ = node_orders(
+        {shared, *calls_, confirmation_, record_, std::bind_front(&GangActor::announce, this)});
+  }
 }
 
 GangActor::~GangActor() { shared_.blocked.erase(record_.name().key()); }
@@ -56,7 +61,7 @@ void GangActor::set_gang(live::GangPtr gang) {
     announced_ = false;
   }
   if (is_other) start_ = {admitted_at};
-  if (live::may_run(gang) && (is_other || gang_->evicting)) {
+  if (gang && gang->admission && !gang->evicting && (is_other || gang_->evicting)) {
     writer_.forget_outcome();
     record_.forget_refusal();
     why_evicted_.clear();
@@ -126,7 +131,7 @@ void GangActor::reconcile() {
   const GangRecord* old = record_.current();
   if (gang_ && gang_->finished()) {
     // Its pods can outlive it, and none of them may start on a node that it has given back.
-    if (!fence_.stop_all(members())) return;
+    if (!fence_.stop_all(members()) || !end_provisioning()) return;
     if (old == nullptr || old->phase == "Finished" || record({"Finished"}, Lane::kBackground))
       retire();
     return;
@@ -156,7 +161,7 @@ void GangActor::forget() {
   // deletes the record, and is usually first anyway.
   const bool is_void = had_gang_ || old->owner.kind.empty() || old->owner.kind == "Pod" ||
                        shared_.mirror.job(record_.name().namespace_name, old->owner) != nullptr;
-  if (!is_void || !calls_->is_past(changed_at_ + kPause)) return;
+  if (!is_void || !calls_->is_past(changed_at_ + kPause) || !end_provisioning()) return;
   // A new leader learns from the record which queue its pods are charged to.
   for (const auto& [name, pod] : shared_.mirror.released(record_.name()).live) {
     if (!pod->abandoned && !shared_.is_recorded(pod->gang))
@@ -174,6 +179,7 @@ bool GangActor::follow_activity() {
     // The scheduler has given up on a gang whose pods were late too often.
     record_.deactivate(*gang_->workload);
   } else {
+    if (wanted && provisioner_) provisioner_->forget_failures();
     active_.reset();  // The user may change spec.active again before the order has its effect.
     order({wanted ? core::GangOrder::What::kActivate : core::GangOrder::What::kDeactivate, {}, {}});
   }
@@ -184,6 +190,10 @@ void GangActor::wait() {
   // The record keeps its admission until no release can arrive, so that a new leader fences too.
   if (!fence_.stop_all(members())) return;
   writer_.test_denial(*gang_->workload);
+  if (provisioner_) {
+    if (auto change = provisioner_->waiting(*gang_)) return order(*std::move(change));
+    writer_.set_other_denial(provisioner_->denial());
+  }
   carry_out(supervisor_.waiting(*gang_, record_.current()));
   // A pod on a deleted node can be adopted only when that node has registered again.
   if (std::any_of(members().begin(), members().end(), [&](const auto& each) {
@@ -203,9 +213,11 @@ void GangActor::wait() {
   });
   if (stuck != members().end()) status->add_to_message("; " + overdue_text(*stuck->second));
   status->add_to_message(recovery_clause(*gang_, shared_.profile.protected_gpus));
+  if (provisioner_) provisioner_->explain(*gang_, *status);
   record(*status, Lane::kBackground);
   tell(*status);
-  notices_.write_conditions(members(), *calls_);
+  notices_.write_conditions(members(), *calls_,
+                            provisioner_ && provisioner_->may_order_nodes(*gang_));
 }
 
 std::optional<GangStatus> GangActor::waiting_status() {
@@ -230,7 +242,30 @@ std::optional<GangStatus> GangActor::waiting_status() {
   return status;
 }
 
+/// Returns true if the gang holds its quota, and waits for the nodes that it orders.
+bool GangActor::awaits_nodes() {
+  std::optional<NodeOrders::Step> step = provisioner_->admitted(*gang_, supervisor_.began());
+  writer_.set_other_denial(provisioner_->denial());
+  if (!step) return false;
+  Directive withdrawn = supervisor_.withdrawal(*gang_, denial());
+  if (withdrawn.order || step->message.empty()) {
+    carry_out(std::move(withdrawn.order ? withdrawn : step->directive));
+    return true;
+  }
+  refresh_status(0);
+  GangStatus status = start_.status;
+  std::tie(status.phase, status.reason, status.message) =
+      std::tuple("Waiting", "AdmissionCheck", std::move(step->message));
+  if (!record(status, Lane::kUrgent)) return true;
+  tell(status);
+  notices_.write_conditions(members(), *calls_);
+  step->creates_request ? provisioner_->create_request(*gang_)
+                        : carry_out(std::move(step->directive));
+  return true;
+}
+
 void GangActor::run() {
+  if (provisioner_ && awaits_nodes()) return;
   if (!gang_->moves.empty() &&
       std::exchange(announced_moves_, gang_->admissions) != gang_->admissions &&
       supervisor_.began())
@@ -240,7 +275,9 @@ void GangActor::run() {
     const GangStatus status{"Waiting", "AdmissionCheck",
                             "its queue has admission checks, which only Kueue runs: submit the job "
                             "through Kueue, and delegate the queue with the mark " +
-                                std::string(core::kDelegationMark)};
+                                std::string(core::kDelegationMark) +
+                                "; Tessera itself serves one provisioning check if "
+                                "kubernetes.provisioning.enabled is set"};
     record(status, Lane::kBackground);
     return tell(status);
   }
@@ -347,8 +384,10 @@ void GangActor::evict() {
   if (!writer_.outcome().stop_refusal.empty())
     status.message += "; " + writer_.outcome().stop_refusal;
   // Nothing can start without a record, so a gang without one needs none to be withdrawn.
-  if (refused || (record_.current() == nullptr && has_no_pods) || record(status, Lane::kUrgent))
-    carry_out(std::move(directive));
+  const bool is_recorded =
+      refused || (record_.current() == nullptr && has_no_pods) || record(status, Lane::kUrgent);
+  const bool frees_quota = has_no_pods && directive.order->what == core::GangOrder::What::kStopped;
+  if (is_recorded && (!frees_quota || end_provisioning())) carry_out(std::move(directive));
 }
 
 void GangActor::carry_out(Directive directive) {
@@ -430,6 +469,7 @@ void GangActor::send(core::GangOrder order) {
 }
 
 void GangActor::announce(std::string reason, std::string note, bool warning) {
+  if (!gang_) return;
   const std::vector<core::Origin> owners = record_.owners(*gang_->workload);
   if (owners.empty()) return;
   notices_.announce(

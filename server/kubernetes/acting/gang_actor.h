@@ -9,6 +9,7 @@
 
 #include "server/kubernetes/acting/fence.h"
 #include "server/kubernetes/acting/kueue_record.h"
+#include "server/kubernetes/acting/node_orders.h"
 #include "server/kubernetes/acting/notices.h"
 #include "server/kubernetes/acting/supervisor.h"
 #include "server/kubernetes/acting/waiting_reason.h"
@@ -18,7 +19,8 @@ namespace tessera::kubernetes {
 class GangActor {
  public:
   /// `inherited`: an earlier leader may still have releases of this gang on their way.
-  GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited);
+  GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited,
+            const NodeOrdersFactory& node_orders);
   ~GangActor();
 
   /// Null: the record has no gang.
@@ -59,6 +61,8 @@ class GangActor {
   void wait();
   std::optional<GangStatus> waiting_status();
   void run();
+  bool awaits_nodes();
+  bool end_provisioning() { return !provisioner_ || provisioner_->end_attempt(); }
   void describe_trouble();
   void evict();
   void show_admission(const core::WorkloadState& gang, GangStatus& status) const;
@@ -88,6 +92,7 @@ class GangActor {
   Notices notices_;
   WaitingReason waiting_reason_;
   std::unique_ptr<KueueRecord> kueue_record_;  // It takes the place of the Gang for a Workload.
+  std::unique_ptr<NodeOrders> provisioner_;    // It is null unless provisioning is enabled.
 
   live::GangPtr gang_;
   Start start_;

@@ -13,8 +13,8 @@ Name actor_name(const Name& workload) {
 
 }  // namespace
 
-GangActors::GangActors(ActorPtr parent, Leadership shared)
-    : parent_(std::move(parent)), shared_(std::move(shared)) {
+GangActors::GangActors(ActorPtr parent, Leadership shared, NodeOrdersFactory node_orders)
+    : parent_(std::move(parent)), shared_(std::move(shared)), node_orders_(std::move(node_orders)) {
   shared_.is_recorded = [this](const std::string& uid) {
     const auto keys = keys_.find(uid);
     if (uid.empty() || keys == keys_.end()) return false;
@@ -112,8 +112,9 @@ void GangActors::follow(const std::string& key, bool inherited) {
     const bool has_work = gang && (gang->managed || gang->stored) && !gang->finished();
     if (!has_work && shared_.mirror.record(name) == nullptr) return;
     actor = running_
-                .emplace(key, std::make_unique<GangActor>(
-                                  shared_, name, shared_.runtime.spawn("gang", false), inherited))
+                .emplace(key, std::make_unique<GangActor>(shared_, name,
+                                                          shared_.runtime.spawn("gang", false),
+                                                          inherited, node_orders_))
                 .first;
   }
   actor->second->set_gang(gang);

@@ -14,7 +14,8 @@ namespace tessera::kubernetes {
 
 class GangActors {
  public:
-  GangActors(ActorPtr parent, Leadership shared);
+  /// `node_orders` is empty unless kubernetes.provisioning is enabled.
+  GangActors(ActorPtr parent, Leadership shared, NodeOrdersFactory node_orders);
 
   /// A gang has changed. One of the two is null if it came or went.
   void take(const live::GangPtr& before, const live::GangPtr& after);
@@ -43,6 +44,7 @@ class GangActors {
 
   const ActorPtr parent_;
   Leadership shared_;
+  const NodeOrdersFactory node_orders_;
   bool leads_ = false;
   std::unordered_map<std::string, live::GangPtr> gangs_;
   std::unordered_map<std::string, std::set<std::string>> keys_;  // by the uids of gangs and of jobs

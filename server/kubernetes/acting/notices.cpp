@@ -18,7 +18,8 @@ bool has_numbers(const std::string& reason) {
   return (lacks_capacity(reason) && reason != "NodeHealth") || reason.starts_with("Quota");
 }
 
-void set_conditions(const std::vector<const Pod*>& pods, const Trouble& why, Calls& calls) {
+void set_conditions(const std::vector<const Pod*>& pods, const Trouble& why, bool orders_nodes,
+                    Calls& calls) {
   constexpr std::size_t kAtOnce = 8, kLongest = 1000;
   std::string message = why.reason + ": " + why.message;
   if (message.size() > kLongest) message.resize(message.rfind(' ', kLongest));
@@ -27,9 +28,10 @@ void set_conditions(const std::vector<const Pod*>& pods, const Trouble& why, Cal
     if (pod->released() || pod->terminating || pod->condition == message ||
         !calls.may_send(pod->status_purpose()))
       continue;
-    calls.send(pod->status_purpose(), {condition_request(*pod, message, lacks_capacity(why.reason),
-                                                         calls.runtime().wall_time()),
-                                       &pod_resource(), pod->name});
+    calls.send(pod->status_purpose(),
+               {condition_request(*pod, message, !orders_nodes && lacks_capacity(why.reason),
+                                  calls.runtime().wall_time()),
+                &pod_resource(), pod->name});
   }
 }
 
@@ -91,12 +93,12 @@ void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
   events_.send(calls);
 }
 
-void Notices::write_conditions(const Members& members, Calls& calls) const {
+void Notices::write_conditions(const Members& members, Calls& calls, bool orders_nodes) const {
   if (reason_.empty()) return;
   std::vector<const Pod*> pods;
   pods.reserve(members.size());
   for (const auto& [name, pod] : members) pods.push_back(pod);
-  set_conditions(pods, {reason_, message_}, calls);
+  set_conditions(pods, {reason_, message_}, orders_nodes, calls);
 }
 
 void Notices::write_growth_conditions(const SlotTracker& slots, Trouble why, Calls& calls) {
@@ -110,7 +112,7 @@ void Notices::write_growth_conditions(const SlotTracker& slots, Trouble why, Cal
     growth_ = std::move(why);
     next_growth_change_ = calls.now() + 60 * kSecond;
   }
-  set_conditions(pods, growth_, calls);
+  set_conditions(pods, growth_, false, calls);
 }
 
 }  // namespace tessera::kubernetes

@@ -43,7 +43,8 @@ class Notices {
     events_.send(calls);
   }
   /// Brings the conditions of pods that wait up to what was told, a few at a time.
-  void write_conditions(const Members& members, Calls& calls) const;
+  /// With `orders_nodes`, no pod is Unschedulable, because an autoscaler would add a second node.
+  void write_conditions(const Members& members, Calls& calls, bool orders_nodes = false) const;
   /// Does the same for the pods of an admitted gang that wait for a slot. Their condition changes
   /// at most once a minute.
   void write_growth_conditions(const SlotTracker& slots, Trouble why, Calls& calls);

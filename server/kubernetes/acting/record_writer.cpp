@@ -31,8 +31,11 @@ bool RecordWriter::is_active(const core::Workload& workload) const {
 
 bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& status, Lane lane) {
   if (calls_.is_under_way(kRecordPurpose) && lane != Lane::kUrgent) return false;
+  // A deposed leader's last attempt may have been recorded after the takeover.
+  if (current() != nullptr && provisioning_.request.empty())
+    provisioning_.number = std::max(provisioning_.number, current()->provisioning.number);
   const std::string rest =
-      status_text(gang, status, term_, schema_, mirror_.profile().protected_gpus);
+      status_text(gang, status, term_, schema_, mirror_.profile().protected_gpus, provisioning_);
   const GangRecord* old = current();
   if (old != nullptr && !calls_.is_under_way(kRecordPurpose)) {
     const auto wanted = std::tie(old->version, status.admission, rest);
@@ -50,15 +53,15 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
   Request request = write_record(*gang.workload, all, old, is_active(*gang.workload), text);
   request.lane = lane;
   const auto answered = [this, text, admits = status.admission != nullptr,
-                         restarts = status.has_restarts(),
-                         lost_node = gang.lost_node](const Answer& answer) {
+                         restarts = status.has_restarts(), lost_node = gang.lost_node,
+                         attempt = provisioning_.number > 0](const Answer& answer) {
     if (admits && (answer.rejected() || answer.code == 403)) {
       refusal_ = "its Gang cannot be written: " + answer.message;
       ++refusals_;
     }
     if (!answer.ok()) return;
     if (admits) forget_refusal();
-    note_schema(restarts, lost_node);
+    note_schema(restarts, lost_node, attempt);
     // A schema that drops a field must not cause a busy loop.
     if (current() != nullptr && current()->status == text) {
       rewrites_ = {};
@@ -70,7 +73,7 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
   return false;
 }
 
-void RecordWriter::note_schema(bool sent_restarts, bool sent_lost_node) {
+void RecordWriter::note_schema(bool sent_restarts, bool sent_lost_node, bool sent_attempt) {
   const GangRecord* stored = current();
   if (stored == nullptr || stored->phase == "Finished" || stored->term != term_) return;
   const auto warn = [](const std::string& lack) {
@@ -85,6 +88,9 @@ void RecordWriter::note_schema(bool sent_restarts, bool sent_lost_node) {
     warn("status.restarts, so a failover renews the time for restarts");
   if (sent_lost_node && !stored->lost_node && std::exchange(schema_.has_recovery, false))
     warn("status.lostNode and status.recovering, so a failover ends the recovery of a gang");
+  if (sent_attempt && stored->provisioning.number == 0 &&
+      std::exchange(schema_.has_provisioning, false))
+    warn("status.provisioning, so no nodes are requested");
 }
 
 void RecordWriter::deactivate(const core::Workload& workload) {

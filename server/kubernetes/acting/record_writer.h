@@ -19,11 +19,16 @@ class RecordWriter {
         inactive_records_(shared.inactive_records),
         mirror_(shared.mirror),
         calls_(calls),
-        confirmation_(confirmation) {}
+        confirmation_(confirmation) {
+    if (current() != nullptr) provisioning_ = current()->provisioning;
+  }
 
   const Name& name() const { return name_; }
   /// Null: the Gang does not exist.
   const GangRecord* current() const { return mirror_.record(name_); }
+  /// Each status that is written has this value.
+  ProvisioningAttempt& provisioning() { return provisioning_; }
+  const ProvisioningAttempt& provisioning() const { return provisioning_; }
   /// Returns spec.active of the Gang, or the value that it will be created with.
   bool is_active(const core::Workload& workload) const;
   /// True if the Gang has that status, and no write of it is under way.
@@ -43,7 +48,7 @@ class RecordWriter {
 
   bool may_write();
   /// Finds out from the Gang that was just written which fields its definition lacks.
-  void note_schema(bool sent_restarts, bool sent_lost_node);
+  void note_schema(bool sent_restarts, bool sent_lost_node, bool sent_attempt);
 
   const Name name_;
   const std::int64_t term_;
@@ -52,6 +57,7 @@ class RecordWriter {
   const Mirror& mirror_;
   Calls& calls_;
   Confirmation& confirmation_;
+  ProvisioningAttempt provisioning_;
   std::string refusal_;
   int refusals_ = 0;
   /// These are the version and the two parts of the status that last matched. They save comparing a

@@ -289,7 +289,6 @@ void Supervisor::mark(Wait wait, std::int64_t value) {
   if (run_.progress.since(wait) == 0) known->second = value;
 }
 
-/// Applies the rows of the table that do not depend on a wait.
 Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::string& denial) {
   const Job* job = mirror_.job(*gang.workload);
   const WriteOutcome& written = writer_.outcome();

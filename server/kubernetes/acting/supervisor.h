@@ -37,6 +37,8 @@ class Supervisor {
   /// `denial` is why its Gang, its job or its pods cannot be written. `recorded` is true once the
   /// Gang has shown the admission.
   Directive admitted(const core::WorkloadState& gang, const std::string& denial, bool recorded);
+  /// Applies the rows of the table that do not depend on a wait.
+  Directive withdrawal(const core::WorkloadState& gang, const std::string& denial);
   Directive evicting(const core::WorkloadState& gang);
   /// Returns the order by which the gang preempts nobody for a while.
   core::GangOrder back_off(const core::WorkloadState& gang);
@@ -65,7 +67,6 @@ class Supervisor {
   /// Lets the actor wake at that steady time, unless it has passed.
   void set_timer(std::int64_t time);
   std::int64_t end_of_time_limit(const core::WorkloadState& gang) const;
-  Directive withdrawal(const core::WorkloadState& gang, const std::string& denial);
   Directive lost_room(const core::WorkloadState& gang);
   Directive ending(const core::WorkloadState& gang, const core::NextStep& next,
                    const std::string& denial = {});

@@ -3,6 +3,7 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/objects/pod_flavors.h"
+#include "server/kubernetes/acting/pod_place.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -39,7 +40,7 @@ void WorkloadWriter::note_stop(const Answer& answer) {
 }
 
 void WorkloadWriter::test_denial(const core::Workload& workload) {
-  if (denial().empty()) return;
+  if (denials_ < kMostDenials) return;
   if (const Job* job = shared_.mirror.job(workload);
       job != nullptr && job->suspended && job->managed) {
     resume(*job, workload, true);
@@ -225,6 +226,9 @@ void WorkloadWriter::release(Pod& pod, const SlotTracker& slots, const core::Adm
   annotations.emplace(ingest::annotation::kClusterQueue, held.cluster_queue);
   annotations.emplace(ingest::annotation::kFlavors, ingest::flavors_text(pod_set.flavors));
   const std::int64_t rank = slots.view().has_fixed_ranks() ? slots.view().pods[position].rank : -1;
+  const solver::Gang& gang = slots.view().workload->gang;
+  add_place(pod, gang, slot.pod_set, rank < 0 ? slot.rank : rank, annotations);
+  add_provisioning(pod, gang.pod_sets[slot.pod_set], record_.provisioning(), annotations);
   if (pod.can_succeed && !shared_.mirror.runs_in_turns(pod.controller))
     annotations[kSlotAnnotation] = pod_set.name + "/" + std::to_string(rank < 0 ? slot.rank : rank);
   const auto& tolerations = slots.view().flavors[slot.pod_set].tolerations;

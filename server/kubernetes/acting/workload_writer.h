@@ -35,7 +35,9 @@ class WorkloadWriter {
   void forget_clearing(const std::string& node) { outcome_.clearings.erase(node); }
   /// Returns the API server's message if it keeps denying a release or a resume, or else an empty
   /// text.
-  std::string denial() const { return denials_ >= kMostDenials ? denial_ : ""; }
+  std::string denial() const { return denials_ >= kMostDenials ? denial_ : other_denial_; }
+  /// Another write that the gang needs is denied. An empty text takes that back.
+  void set_other_denial(std::string text) { other_denial_ = std::move(text); }
   /// Repeats a denied write as a dry run, so that a waiting gang evicts nobody to find out.
   void test_denial(const core::Workload& workload);
 
@@ -70,7 +72,7 @@ class WorkloadWriter {
   Confirmation& confirmation_;
   const RecordWriter& record_;
   WriteOutcome outcome_;
-  std::string denial_, denied_pod_, denied_node_;
+  std::string denial_, other_denial_, denied_pod_, denied_node_;
   std::vector<topology::Toleration> denied_tolerations_;
   int denials_ = 0;
 };

@@ -122,6 +122,7 @@ GangRecord record_of(Value object) {
   read_progress(status["requeueState"]["progress"], out);
   read_restarts(status["restarts"], out.progress);
   out.has_restarts = status["restarts"].size() > 0;
+  out.provisioning = attempt_in(status["provisioning"]);
   out.lost_node = status["lostNode"].text() == "true";
   for (Value node = status["requeueState"]["suspectNodes"].first(); node; node = node.next())
     out.suspect_nodes.emplace_back(node.text());
@@ -145,7 +146,8 @@ Name record_name(const std::string& namespace_name, const core::Origin& origin) 
 }
 
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term, GangSchema schema, std::int64_t protected_gpus) {
+                        std::int64_t term, GangSchema schema, std::int64_t protected_gpus,
+                        const ProvisioningAttempt& provisioning) {
   constexpr std::size_t kLongestMessage = 4096;
   Json out{{"phase", status.phase}, {"pods", gang.workload->total_pods()}, {"term", term}};
   if (!gang.workload->queue.empty()) out["queue"] = gang.workload->queue;
@@ -159,6 +161,8 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     out["lostNode"] = true;
     if (gang.workload->has_protected_size(protected_gpus)) out["recovering"] = true;
   }
+  if (schema.has_provisioning && provisioning.number > 0)
+    out["provisioning"] = attempt_json(provisioning);
   if (schema.has_ready && !gang.finished())
     out["ready"] = std::to_string(status.ready) + "/" + std::to_string(wanted);
   if (status.racks > 0) out["racks"] = status.racks;
@@ -261,6 +265,8 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   out.reason = eviction_named(record.reason);
   out.requeues = std::clamp<std::int64_t>(requeue["count"].integer().value_or(0), 0, INT32_MAX);
   out.requeue_at = ingest::parse_timestamp(requeue["requeueAt"].text()).value_or(INT64_MIN);
+  if (record.provisioning.has_failed())
+    out.requeue_at = std::max(out.requeue_at, record.provisioning.retry_at);
   for (Value node = requeue["avoidNodes"].first(); node; node = node.next())
     out.avoid.emplace_back(node.text());
   if (const auto promised = admission_in(requeue["promise"])) {

@@ -11,6 +11,7 @@
 #include "model/gang_order.h"
 #include "server/kubernetes/ports/api_client.h"
 #include "server/kubernetes/ports/resource.h"
+#include "server/kubernetes/reading/provisioning_attempt.h"
 #include "server/objects/workload_store.h"
 
 namespace tessera::kubernetes {
@@ -31,6 +32,7 @@ struct GangRecord {
   std::vector<std::string> suspect_nodes;
   bool started = false, has_restarts = false, lost_node = false;
   std::int64_t term = 0, max_exec_time = 0, admitted_limit = 0;
+  ProvisioningAttempt provisioning;
   std::uint64_t seen = 0;  // Mirror::tick() when this version was read
 };
 
@@ -63,12 +65,13 @@ struct GangStatus {
 
 /// Says which of the newer fields of the status the installed definition of Gang has.
 struct GangSchema {
-  bool has_ready = true, has_restarts = true, has_recovery = true;
+  bool has_ready = true, has_restarts = true, has_recovery = true, has_provisioning = true;
 };
 
 /// Leaves the admission out, which can be large.
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term, GangSchema schema = {}, std::int64_t protected_gpus = 0);
+                        std::int64_t term, GangSchema schema = {}, std::int64_t protected_gpus = 0,
+                        const ProvisioningAttempt& provisioning = {});
 /// Adds the admission to a status_text().
 std::string with_admission(const GangStatus& status, const std::string& text);
 

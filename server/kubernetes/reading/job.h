@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "ingest/drafts/kind_control.h"
@@ -36,6 +37,9 @@ struct Job {
   std::string repelled_by = {};  // Pod describes this.
   /// This is the stalenessGracePeriod of a PodGroup in nanoseconds. A negative one never ends.
   std::optional<std::int64_t> staleness = {};
+
+  /// These annotations override the parameters of a ProvisioningRequestConfig.
+  std::map<std::string, std::string> request_parameters = {};
 
   bool is_kai_group() const { return resource.is("scheduling.run.ai", "PodGroup"); }
 };

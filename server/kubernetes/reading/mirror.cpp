@@ -34,11 +34,19 @@ bool Mirror::configure(const server::Basis& basis) {
   return queues_.set(basis.definitions);
 }
 
+void Mirror::feed_definition(const std::string& key, live::Manifest copy) {
+  if (provisioning_ && copy.kind == "AdmissionCheck")
+    return provisioning_->put_check(key, std::move(copy));
+  feed_.put(key, std::move(copy), Feed::Urgency::kSoon);
+}
+
 void Mirror::put_default(const live::Manifest& manifest) {
+  if (manifest.kind == kProvisioningConfigKind)
+    return provisioning_ ? provisioning_->put_default_config(manifest) : void();
   const std::string key =
       kind_named(manifest.api_version, manifest.kind)->key(manifest.namespace_name, manifest.name);
   has_interfaces_ = has_interfaces_ || manifest.kind == "ResourceInterface";
-  feed_.put(key, defaults_[key] = manifest, Feed::Urgency::kSoon);
+  feed_definition(key, defaults_[key] = manifest);
 }
 
 void Mirror::put(const Resource& resource, const Name& name, Value object, Prepared&& prepared) {
@@ -51,11 +59,11 @@ void Mirror::put(const Resource& resource, const Name& name, Value object, Prepa
                                           : put_job(resource, name, object);
   }
   queues_.put(resource, name.name, object);
-  feed_.put(resource.stored->key(name.namespace_name, name.name),
-            prepared.copy ? *std::move(prepared.copy)
-                          : trimmed(resource, object, {.keeps_spec = has_interfaces_}),
-            Feed::Urgency::kSoon);
+  feed_definition(resource.stored->key(name.namespace_name, name.name),
+                  prepared.copy ? *std::move(prepared.copy)
+                                : trimmed(resource, object, {.keeps_spec = has_interfaces_}));
   if (resource.stored->part == live::ApiKind::Part::kNode) {
+    if (provisioning_) provisioning_->put_node(name.name, object, runtime_.wall_time());
     put_node(name.name, std::move(prepared.node));
   } else if (resource.is("", "Namespace")) {
     put_namespace(name.name, object);
@@ -79,6 +87,14 @@ void Mirror::put_unstored(const Resource& resource, const Name& name, Value obje
     const bool admits = record.has_admission && record.usage != old.usage;
     if (!object) records_.erase(name.key());
     return listener_.on_record(name, admits);
+  }
+  if (resource == provisioning_request_resource()) {
+    const std::optional<Name> gang = provisioning_->put_request(name, object, tick_);
+    return gang ? listener_.on_record(*gang, false) : void();
+  }
+  if (resource.kind == kProvisioningConfigKind) {
+    provisioning_->put_config(name.name, object);
+    return listener_.on_namespace("");
   }
   if (resource.kind != "PodDisruptionBudget")
     return read_again(volumes_.put(resource, name, object));
@@ -169,7 +185,10 @@ void Mirror::erase(const Resource& resource, const Name& name) {
       note_volumes(gone.mapped(), false);
     }
   } else if (resource.stored->part == live::ApiKind::Part::kNode) {
+    if (provisioning_) provisioning_->put_node(name.name, {}, 0);
     put_node(name.name, {});
+  } else if (provisioning_ && resource.kind == "AdmissionCheck") {
+    provisioning_->erase_check(name.name);
   } else if (resource.stored->is_of_devices()) {
     index_devices(resource, name, ingest::ReadContext());
   } else if (resource.is("", "Namespace")) {
@@ -303,8 +322,8 @@ void Mirror::inherit(const Pod& old, Pod& pod) {
   if (old.bound) pod.bound_since = old.bound_since;
   if (!old.charge.cluster_queue.empty()) pod.charge = old.charge;
   if (!pod.managed && !pod.bound) return;
-  std::tie(pod.gang, pod.pod_set, pod.rank, pod.shape, pod.since) =
-      std::tie(old.gang, old.pod_set, old.rank, old.shape, old.since);
+  std::tie(pod.gang, pod.pod_set, pod.rank, pod.shape, pod.place, pod.since) =
+      std::tie(old.gang, old.pod_set, old.rank, old.shape, old.place, old.since);
   // A release names the version that it was made for, so it cannot arrive after another version.
   if (old.version == pod.version)
     std::tie(pod.claim, pod.claimant, pod.node, pod.bound) =
@@ -562,6 +581,7 @@ void Mirror::seat(const core::GangSeat& seat) {
   std::tie(pod.gang, pod.pod_set, pod.rank) = std::tie(seat.gang, seat.pod_set, seat.rank);
   if (!core::same_shape(last_shape_, seat.shape)) last_shape_ = seat.shape;
   pod.shape = last_shape_;
+  pod.place = seat.place;
   add(pod);
 }
 

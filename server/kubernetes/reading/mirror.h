@@ -23,6 +23,7 @@
 #include "server/kubernetes/reading/node_room.h"
 #include "server/kubernetes/reading/old_pods.h"
 #include "server/kubernetes/reading/pod_index.h"
+#include "server/kubernetes/reading/provisioning_catalog.h"
 #include "server/kubernetes/reading/queue_catalog.h"
 #include "server/kubernetes/reading/reflector.h"
 #include "server/kubernetes/reading/trim.h"
@@ -66,13 +67,16 @@ class Mirror : public ObjectSink {
     std::string scheduler_name;  // empty: Tessera only observes
     bool reclaim_ignores_budgets = false;
     std::optional<std::int64_t> evict_below_priority = {};
+    bool provisions = false;
     KueueState kueue = KueueState::kAbsent;
   };
   using Budget = DisruptionBudget;
 
   const config::Profile& profile() const { return profile_; }
   Mirror(Options options, Runtime& runtime, Feed& feed, Listener& listener)
-      : options_(std::move(options)), runtime_(runtime), feed_(feed), listener_(listener) {}
+      : options_(std::move(options)), runtime_(runtime), feed_(feed), listener_(listener) {
+    if (options_.provisions) provisioning_.emplace(feed_);
+  }
 
   /// An object of the configuration. It counts while the cluster has none of that name.
   void put_default(const live::Manifest& manifest);
@@ -123,6 +127,11 @@ class Mirror : public ObjectSink {
   YieldingPods& yielding() { return yielding_; }
   const YieldingPods& yielding() const { return yielding_; }
   const QueueCatalog& queues() const { return queues_; }
+  /// Returns null unless kubernetes.provisioning is enabled.
+  ProvisioningCatalog* provisioning() { return provisioning_ ? &*provisioning_ : nullptr; }
+  const ProvisioningCatalog* provisioning() const {
+    return provisioning_ ? &*provisioning_ : nullptr;
+  }
   const KueueWorkloads& workloads() const { return workloads_; }
   /// Returns the pods that have Pod::awaits_workload.
   const Members& awaiting(const Name& workload) const { return index_.awaiting(workload); }
@@ -171,6 +180,7 @@ class Mirror : public ObjectSink {
   void read_binding_pods_again();
   std::string awaited_orphan(const Job& job, const std::string& key, reader::Value spec);
   void put_unstored(const Resource& resource, const Name& name, reader::Value object);
+  void feed_definition(const std::string& key, live::Manifest copy);
   void put_workload(const Resource& resource, const Name& name, reader::Value object);
   void prepay(const Pod& pod);
   void put_devices(const Resource& resource, const Name& name, reader::Value object,
@@ -197,6 +207,7 @@ class Mirror : public ObjectSink {
   config::Profile profile_;
   bool has_interfaces_ = false;
   QueueCatalog queues_;
+  std::optional<ProvisioningCatalog> provisioning_;
   Volumes volumes_;
   NodeRoom nodes_;
   OldPods old_pods_;

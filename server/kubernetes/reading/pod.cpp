@@ -42,6 +42,7 @@ bool uses_claims(Value spec, const topology::Amounts& request) {
 
 void read_managed(Value object, Pod& pod) {
   const Value annotations = object["metadata"]["annotations"], status = object["status"];
+  pod.has_scale_down_hint = static_cast<bool>(annotations[kSafeToEvictAnnotation]);
   pod.native_group = object["spec"]["schedulingGroup"]["podGroupName"].text();
   if (object["spec"]["preemptionPolicy"].text() == "Never") pod.priority = INT64_MIN;
   pod.can_succeed = object["spec"]["restartPolicy"].text() != "Always";

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "model/document/value.h"
+#include "model/gang_seat.h"
 #include "model/pod_shape.h"
 #include "server/kubernetes/ports/resource.h"
 #include "server/kubernetes/reading/pod_selector.h"
@@ -23,6 +24,9 @@ inline constexpr const char* kTolerationsAnnotation = "tessera.dev/flavor-tolera
 
 /// The pod set and rank, as in "main/3", on a pod whose success means that this rank has finished.
 inline constexpr const char* kSlotAnnotation = "tessera.dev/slot";
+
+inline constexpr const char* kSafeToEvictAnnotation =
+    "cluster-autoscaler.kubernetes.io/safe-to-evict";
 
 /// The queue and the flavors that a released pod is charged to, as its annotations have them.
 struct Charge {
@@ -79,7 +83,8 @@ struct Pod {
   std::string repelled_by;         // Anti-affinity keeps it away from the pod of this Name::key().
   std::string text;  // This is the whole object, if its constraints depend on other objects.
   bool is_outranked = false;  // Pods that yield to others, but not to it, close a node to it.
-  bool was_outdated = false;  // Another object has changed its constraints before.
+  bool has_scale_down_hint = false;  // It has kSafeToEvictAnnotation.
+  bool was_outdated = false;         // Another object has changed its constraints before.
 
   /// Its whole node affinity, if its volumes restrict it more than the scheduler knows.
   std::optional<std::vector<topology::NodeSelectorTerm>> own_nodes;
@@ -96,6 +101,7 @@ struct Pod {
   std::string gang, pod_set;     // as of core::GangSeat
   std::int64_t rank = -1;
   core::ShapePtr shape;
+  std::shared_ptr<const core::LeafPlace> place;
 
   bool released() const { return !node.empty(); }
   bool runs() const { return released() && !terminating; }

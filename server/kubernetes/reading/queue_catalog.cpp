@@ -59,6 +59,12 @@ const core::Flavor* QueueCatalog::flavor(topology::Symbol name) const {
   return found ? &definitions().flavors[index(*found)] : nullptr;
 }
 
+const core::PlanQueue* QueueCatalog::find(const std::string& cluster_queue) const {
+  const auto& all = definitions().directory.queues();
+  const auto found = all.find(cluster_queue);
+  return found == all.end() ? nullptr : &found->second;
+}
+
 bool QueueCatalog::may_use(const std::string& namespace_name,
                            const std::string& cluster_queue) const {
   const core::Directory& directory = definitions().directory;

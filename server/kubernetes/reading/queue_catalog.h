@@ -30,6 +30,8 @@ class QueueCatalog {
   const QueueObject* object_of(const std::string& cluster_queue) const;
   /// Returns the levels of the assignment's Topology if that ends above the host, and else none.
   std::vector<std::string> levels_above_host(const core::PodSetAssignment& held) const;
+  /// Returns null if there is no such queue.
+  const core::PlanQueue* find(const std::string& cluster_queue) const;
   const core::Ledger& unused_quota() const { return definitions().ledger; }
 
   /// Returns true if workloads of the namespace can enter that ClusterQueue or KAI Queue.

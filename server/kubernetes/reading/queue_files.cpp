@@ -3,6 +3,7 @@
 
 #include "ingest/load/load.h"
 #include "ingest/reader/reader.h"
+#include "server/kubernetes/reading/provisioning_catalog.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -16,6 +17,7 @@ class QueueObjects : public reader::Sink {
     const live::ApiKind* kind =
         read ? live::find_api_kind(ingest::split_api_version(read->api_version).group, read->kind)
              : nullptr;
+    if (read && read->kind == kProvisioningConfigKind) return manifests.push_back(*std::move(read));
     if (kind == nullptr || kind->kind != read->kind ||
         kind->part != live::ApiKind::Part::kDefinition) {
       const reader::Position at = object.root.position();

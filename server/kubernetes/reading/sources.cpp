@@ -71,6 +71,7 @@ void Sources::take(Discovery found) {
   wanted_ = found_.served;
   wanted_.push_back(
       {"apiextensions.k8s.io", "v1", "CustomResourceDefinition", "customresourcedefinitions"});
+  wanted_.insert(wanted_.end(), further_.begin(), further_.end());
   if (!observes_) {
     std::erase_if(wanted_, [this](const Resource& each) {
       return each.stored == &live::workload_kind() && !reads_workloads_;

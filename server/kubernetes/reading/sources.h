@@ -38,6 +38,8 @@ class Sources {
   /// Asks again. Unlike discover(), it does not make loaded() wait for the answer.
   void refresh();
   bool has_skipped_groups() const { return !found_.failures.empty(); }
+  /// Ports::discovered may name further kinds, which the scheduler does not read.
+  void watch_also(std::vector<Resource> kinds) { further_ = std::move(kinds); }
   /// Lists jobs, pods and Gangs from now on; if it does so already, it lists them again.
   void list_members();
   /// Has them catch up with the cluster, as Reflector::catch_up() says.
@@ -70,7 +72,7 @@ class Sources {
   bool asking_ = false, awaited_ = false, ask_again_ = false, members_ = false;
   Backoff backoff_;
   Discovery found_;
-  std::vector<Resource> wanted_;
+  std::vector<Resource> wanted_, further_;
   std::map<std::string, std::shared_ptr<Reflector>> reflectors_;  // by Resource::name()
 };
 

@@ -148,8 +148,10 @@ live::Manifest with_metadata(const Resource& resource, Value object, const Trimm
                     ingest::annotation::kLwsSubgroupType})) &&
         !is_one_of(key, {"kubectl.kubernetes.io/last-applied-configuration", kGangAnnotation,
                          kFenceAnnotation, kTolerationsAnnotation, kSlotAnnotation,
-                         ingest::annotation::kClusterQueue, ingest::annotation::kFlavors,
-                         ingest::annotation::kScheduled, ingest::annotation::kRefused}))
+                         ingest::annotation::kRank, ingest::annotation::kGangPath,
+                         ingest::annotation::kSegmentIndex, ingest::annotation::kClusterQueue,
+                         ingest::annotation::kFlavors, ingest::annotation::kScheduled,
+                         ingest::annotation::kRefused}))
       append_all(each, annotations);
   }
   for (const auto& [key, value] : {std::pair(ingest::annotation::kScheduled, how.scheduled),
