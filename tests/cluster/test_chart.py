@@ -134,6 +134,14 @@ class Chart(ClusterCase):
             [role] = [item for item in items if item["kind"] == "ClusterRole"]
             self.assertEqual(deletion in role["rules"], granted)
 
+    def test_role_may_order_nodes_only_if_provisioning_is_enabled(self):
+        wanted = {"provisioningrequests", "provisioningrequestconfigs", "podtemplates"}
+        for config, granted in (({}, set()), ({"provisioning": {"enabled": True}}, wanted)):
+            items = chart.render(self.plane, "rbac.yaml", config={"kubernetes": config})
+            [role] = [item for item in items if item["kind"] == "ClusterRole"]
+            resources = {each for rule in role["rules"] for each in rule["resources"]}
+            self.assertEqual(resources & wanted, granted)
+
     def test_a_null_security_context_leaves_the_user_to_the_platform(self):
         for values, user in (({}, 65532), ({"podSecurityContext": None}, None)):
             [deployment] = chart.render(self.plane, "deployment.yaml", **values)

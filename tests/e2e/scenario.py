@@ -18,6 +18,7 @@ MEETING = FOLDER / "meeting"
 RACK = "nvidia.com/gpu.clique"
 # Each rank serves the name of its pod, and keeps noting what the other rank serves.
 RANK = """
+echo "rank $RANK, segment $KAI_SEGMENT_INDEX" | tee "/meeting/place-$POD"
 mkdir /served && echo "$POD" >/served/index.html && httpd -h /served
 echo "$ADDRESS" >"/meeting/address-$JOB_COMPLETION_INDEX"
 while sleep 1; do
@@ -28,7 +29,12 @@ done
 
 
 def job() -> Json:
-    fields = {"POD": "metadata.name", "ADDRESS": "status.podIP"}
+    fields = {
+        "POD": "metadata.name",
+        "ADDRESS": "status.podIP",
+        "RANK": "metadata.annotations['tessera.dev/rank']",
+        "KAI_SEGMENT_INDEX": "metadata.annotations['tessera.dev/segment-index']",
+    }
     container = {
         "name": "main",
         "image": BUSYBOX,
@@ -41,8 +47,13 @@ def job() -> Json:
         "volumeMounts": [{"name": "meeting", "mountPath": "/meeting"}],
     }
     soon = {"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute"}
+    levels = {
+        "kueue.x-k8s.io/podset-required-topology": RACK,
+        "kueue.x-k8s.io/podset-slice-required-topology": "kubernetes.io/hostname",
+        "kueue.x-k8s.io/podset-slice-size": "1",
+    }
     template = {
-        "metadata": {"annotations": {"kueue.x-k8s.io/podset-required-topology": RACK}},
+        "metadata": {"annotations": levels},
         "spec": {
             "schedulingGates": [{"name": "tessera.dev/gang"}],
             "restartPolicy": "Never",
@@ -146,6 +157,12 @@ def main() -> None:
     assert second[kept] == kept_node
     assert not {lost_node, "node4"} & set(second.values())
     print(f"After the loss of {lost_node}, one rank moved within its rack: {second}")
+
+    # An older version, which may have released the first pods, writes no place.
+    for name in second.keys() - (first if old else {}):
+        printed, index = (MEETING / f"place-{name}").read_text().strip(), name.split("-")[1]
+        assert printed == f"rank {index}, segment {index}", printed
+        print(f"The container of {name} printed: {printed}")
 
     plane.client("helm", "uninstall", "tessera", "-n", SYSTEM, "--wait")
     assert "Admitted" in plane.client("kubectl", "get", "gangs")

@@ -128,6 +128,7 @@ void Checker::check_rank(const Json& pod, const std::string& what, const Recorde
                                (text(owner, {"spec", "completionMode"}) == "Indexed" &&
                                 size_of(owner) == number(owner, {"spec", "completions"}));
   if (!has_fixed_ranks) return;
+  check_place(pod, what);
   const std::string& host =
       text(server_.get("nodes", node_of(pod)), {"metadata", "labels", "kubernetes.io/hostname"});
   if (gang.ranks.contains({index_of(pod), node_of(pod)}) ||
@@ -142,6 +143,16 @@ void Checker::check_rank(const Json& pod, const std::string& what, const Recorde
       return network_.pass(kRankTaken);
   }
   report(1, what + " ignores the node of its rank");
+}
+
+void Checker::check_place(const Json& pod, const std::string& what) {
+  const Json& annotations = field(pod, {"metadata", "annotations"});
+  const std::int64_t slice = number(annotations, {kSliceAnnotation});
+  if (text(annotations, {"tessera.dev/rank"}) != std::to_string(index_of(pod)))
+    report(1, what + " gives it a wrong rank");
+  if (text(annotations, {"tessera.dev/segment-index"}) !=
+      (slice == 0 ? "" : std::to_string(index_of(pod) / slice)))
+    report(1, what + " gives it a wrong segment index");
 }
 
 void Checker::check_replica(const Json& pod, const std::string& what, const Recorded& gang) {

@@ -59,6 +59,7 @@ class Checker {
                   const std::string& what);
   void check_release(const Json& pod);
   void check_rank(const Json& pod, const std::string& what, const Recorded& gang);
+  void check_place(const Json& pod, const std::string& what);
   void check_siblings(const Json& pod, const std::string& what, std::int64_t slots);
   void check_replica(const Json& pod, const std::string& what, const Recorded& gang);
   void check_tree(const Json& group, const Json& gang, bool may_be_passed, Usage& used);

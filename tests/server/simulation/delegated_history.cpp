@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Random histories of delegated queues. Without faults, no write may overbook anything. With
 // faults, an admission may arrive late, and the leader must then repair the overbooking.
-#include <array>
-
-#include "tests/server/simulation/history.h"
+#include "tests/server/simulation/failover_history.h"
 #include "tests/server/simulation/kueue.h"
 
 namespace tessera::simulation {
@@ -15,9 +13,9 @@ constexpr Verdict kLacksRoom{kAtRest, "it does not fit"},
     kNotRetried{kAtRest, "Kueue's rounds retry it only after an event in its own cohort", 2},
     kOverbookedEarlier{kAtRest, "the leader has inherited an overbooking", 0.5};
 
-class DelegatedHistory : public Cluster {
+class DelegatedHistory : public FailoverHistory {
  public:
-  explicit DelegatedHistory(std::uint64_t seed) : Cluster(seed) {
+  explicit DelegatedHistory(std::uint64_t seed) : FailoverHistory(seed) {
     server.observe(std::bind_front(&DelegatedHistory::follow, this));
   }
 
@@ -46,20 +44,14 @@ class DelegatedHistory : public Cluster {
       sometime([=, this] { submit("job" + std::to_string(i), rack_size); });
     for (std::int64_t i = loop.between(0, 2); i > 0; --i) sometime([this] { harm_node(); });
     for (std::int64_t i = calm_ ? 0 : loop.between(0, 2); i > 0; --i)
-      sometime([=, this] { harm_replica("late" + std::to_string(i), rack_size); });
+      sometime(
+          [=, this] { harm_leader([=, this] { submit("late" + std::to_string(i), rack_size); }); });
     keep_replicas_running();
     run(90);
     come_to_rest();
   }
 
  private:
-  void sometime(std::function<void()> event, std::int64_t percent = 100) {
-    if (!loop.percent(percent)) return;
-    loop.after(loop.between(0, 90 * kSecond), [this, event = std::move(event)] {
-      if (!resting_) event();
-    });
-  }
-
   void submit(const std::string& name, std::int64_t rack_size) {
     kueue_.submit({name, loop.between(1, rack_size),
                    loop.one_of<Way>({Way::kSuspend, Way::kSuspend, Way::kGate, Way::kBind}),
@@ -89,28 +81,6 @@ class DelegatedHistory : public Cluster {
     sometime([=, this] {
       loop.percent(50) ? controllers.repair_node(node) : server.erase("nodes", node);
     });
-  }
-
-  /// A stalled leader gets a new Workload, whose admission may arrive after the failover.
-  void harm_replica(const std::string& workload, std::int64_t rack_size) {
-    Replica& replica = *current_.at(current_[0]->leads() ? 0 : 1);
-    if (!replica.process().alive() || replica.process().paused()) return;
-    const std::int64_t duration = loop.between(kSecond, 30 * kSecond);
-    network.note(replica.process().identity() + " suffers");
-    network.lag.add_fault(duration + options_.settings.lease_duration);
-    if (loop.percent(30)) return replica.kill();
-    if (loop.percent(30)) return replica.process().pause(duration, true);
-    replica.api().stall(duration);
-    submit(workload, rack_size);
-    loop.after(loop.between(0, 2 * kSecond),
-               [&replica, duration] { replica.lease_api().stall(duration); });
-  }
-
-  void keep_replicas_running() {
-    for (Replica*& replica : current_) {
-      if (replica == nullptr || !replica->process().alive()) replica = &start(options_);
-    }
-    loop.after(loop.between(kSecond, 10 * kSecond), [this] { keep_replicas_running(); });
   }
 
   void follow(const std::string& resource, const Json& before, const Json& after) {
@@ -199,24 +169,17 @@ class DelegatedHistory : public Cluster {
   }
 
   Kueue kueue_{*this};
-  ReplicaOptions options_;
-  std::array<Replica*, 2> current_{};
   std::vector<std::string> nodes_;
   std::int64_t term_began_ = 0;
   std::optional<Verdict> may_leave_room_;  // This says why the profile may.
-  bool calm_ = false, resting_ = false, overbooked_ = false, inherited_ = false;
+  bool calm_ = false, overbooked_ = false, inherited_ = false;
 };
 
 }  // namespace
 
 Outcome run_delegated_history(std::uint64_t seed) {
   DelegatedHistory history(seed);
-  try {
-    history.play(seed % 5 == 0);
-  } catch (const std::exception& error) {
-    history.network.findings.violation = std::string("crash: ") + error.what();
-  }
-  return {std::move(history.network.findings), std::move(history.network.log)};
+  return history.outcome_of([&] { history.play(seed % 5 == 0); });
 }
 
 }  // namespace tessera::simulation

@@ -38,6 +38,10 @@ const std::map<std::string, ServedKind>& served_kinds() {
       {"localqueues", {"kueue.x-k8s.io/v1beta2", "LocalQueue", true}},
       {"workloads", {"kueue.x-k8s.io/v1beta2", "Workload", true, true}},
       {"admissionchecks", {"kueue.x-k8s.io/v1beta2", "AdmissionCheck", false, true}},
+      {"provisioningrequestconfigs",
+       {"kueue.x-k8s.io/v1beta2", "ProvisioningRequestConfig", false, true}},
+      {"provisioningrequests", {"autoscaling.x-k8s.io/v1", "ProvisioningRequest", true, true}},
+      {"podtemplates", {"v1", "PodTemplate", true}},
       {"workloadpriorityclasses", {"kueue.x-k8s.io/v1beta2", "WorkloadPriorityClass", false, true}},
       {"podgroups", {"scheduling.k8s.io/v1", "PodGroup", true, true}},
       {"queues", {"scheduling.run.ai/v2", "Queue", false, true}},
@@ -194,6 +198,7 @@ Answer FakeApiServer::create(const Target& target, Json object) {
     object["metadata"]["name"] =
         text(object, {"metadata", "generateName"}) + std::to_string(version_);
   if (!get(target.resource, name_of(object)).is_null()) return {409, "", "it already exists"};
+  if (target.query.contains("dryRun")) return {201, object.dump()};
   return {201, put(target.resource, std::move(object))};
 }
 

@@ -14,5 +14,7 @@ struct Outcome : Findings {
 Outcome run_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
 /// Plays a history in which Kueue runs, and all queues are delegated.
 Outcome run_delegated_history(std::uint64_t seed);
+/// Plays a history in which gangs order their nodes from an autoscaler.
+Outcome run_provisioning_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
 
 }  // namespace tessera::simulation

@@ -95,6 +95,9 @@ Answer Connection::call(Request request) {
   if (network_.bug == PlantedBug::kRewritesGangs) hide("\"racks\"", request.body);
   const bool skips_fence = network_.bug == PlantedBug::kNoFence &&
                            request.body.find("tessera.dev/term") != std::string::npos;
+  if (network_.bug == PlantedBug::kKeepsRequests && request.verb == "delete" &&
+      request.resource.starts_with("provisioningrequests"))
+    request.path += "?dryRun=All";
   network_.serves_replica = true;
   network_.serves_deletion = request.verb == "delete";
   Answer answer = refused       ? *refused

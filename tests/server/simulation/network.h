@@ -33,6 +33,8 @@ enum class PlantedBug : std::uint8_t {
   kWholeBudget,         // Each victim gets the whole disruption budget.
   kDisplacesProtected,  // The protected size is taken to be one node larger.
   kDisplacesHigher,     // All priorities are taken to be equal.
+  // This one doubles orders of nodes.
+  kKeepsRequests,  // The deletion of a ProvisioningRequest has no effect.
 };
 
 /// Misspells each occurrence of the key.

@@ -58,6 +58,10 @@ TEST(Histories, KeepTheGuarantees) {
 
 TEST(Histories, OfDelegatedQueuesKeepTheirGuarantees) { play_histories(run_delegated_history); }
 
+TEST(Histories, WithAnAutoscalerKeepTheGuarantees) {
+  play_histories([](std::uint64_t seed) { return run_provisioning_history(seed); });
+}
+
 TEST(Histories, OfDelegatedQueuesReachTheHardCases) {
   std::set<std::string> missing = {"Preempted to accommodate", "could not be replaced",
                                    "another scheduler admitted", "force=true 409", "/binding 201"};
@@ -201,6 +205,14 @@ TEST(PlantedConnectorBugs, DisplacingAProtectedOrHigherGangBreaksGuarantee3) {
                 testing::ContainsRegex("^guarantee 3.*train may not displace it"));
     EXPECT_EQ(violation_of_displacement({}, other), "");
   }
+}
+
+TEST(PlantedConnectorBugs, KeepsRequestsBreaksGuarantee2) {
+  std::uint64_t seed = 1;
+  while (seed < 20 && !run_provisioning_history(seed, PlantedBug::kKeepsRequests)
+                           .violation.starts_with("guarantee 2"))
+    ++seed;
+  EXPECT_LT(seed, 20U);
 }
 
 TEST(PlantedConnectorBugs, NoHeldNodesBreaksGuarantee8) {
