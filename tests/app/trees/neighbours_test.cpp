@@ -136,17 +136,27 @@ TEST(NamedPodGroups, ThePodsThatTemplatesWillMakeAreMembers) {
   }
 }
 
+/// Only one role of the JobSet names the PodGroup.
+Answer schedule_partly_named(const NamedGroup& named) {
+  const TreeScene scene{{1, 3},
+                        named.group + flow("jobset.x-k8s.io/v1alpha2 JobSet",
+                                           "a, annotations: {" + kOwnsByJobSet + "}",
+                                           "replicatedJobs: [" + replicated("u", 3, named.of_pods) +
+                                               ", " + replicated("v", 1, trays()) + "]")};
+  return scene.run({"schedule"});
+}
+
 TEST(NamedPodGroups, OtherTemplatesAndOtherRequestsOfTheJobAreNotLost) {
-  const auto& [group, of_pods] = kNamedGroups[1];
-  const TreeScene scene{
-      {1, 3},
-      group + flow("jobset.x-k8s.io/v1alpha2 JobSet", "a, annotations: {" + kOwnsByJobSet + "}",
-                   "replicatedJobs: [" + replicated("u", 3, of_pods) + ", " +
-                       replicated("v", 1, trays()) + "]")};
-  const Answer answer = scene.run({"schedule"});
+  const Answer answer = schedule_partly_named(kNamedGroups[2]);
   EXPECT_THAT(answer.out, HasSubstr("2 placed"));
   EXPECT_THAT(answer.out, HasSubstr("pod/a-v-0-0"));
   EXPECT_THAT(answer.err, HasSubstr("the topology request of JobSet default/a"));
+}
+
+TEST(NamedPodGroups, AJobWithATopologyRequestAndItsNativeGroupAreOneGang) {
+  const Answer answer = schedule_partly_named(kNamedGroups[1]);
+  EXPECT_THAT(answer.out, HasSubstr("1 placed"));
+  EXPECT_THAT(answer.out, HasSubstr("r1: r1-n01; r2: r2-n[01-03]"));
 }
 
 TEST(NamedPodGroups, AJobWithPodsOrAQueueIsNotReplaced) {

@@ -120,7 +120,8 @@ const PlaceCase kPlaces[] = {
     {"a level on a JobSet",
      "{apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, metadata: {name: j, namespace: ns, "
      "annotations: {kueue.x-k8s.io/podset-required-topology: r}}, spec: {replicatedJobs: [{name: "
-     "w, template: {spec: {template: {spec: {containers: [{name: c}]}}}}}]}}\n",
+     "w, template: {spec: {template: {spec: {containers: [{name: c}]}}}}}, {name: "
+     "e, template: {spec: {template: {spec: {containers: [{name: c}]}}}}}]}}\n",
      "For one domain that holds all roles, write kai.scheduler/topology-required-placement here"},
     {"the template of a Workload",
      "{apiVersion: kueue.x-k8s.io/v1beta2, kind: Workload, metadata: {name: w, namespace: ns}, "

@@ -205,10 +205,10 @@ TEST_F(ApiFaults, ALateReleaseToAReplacedNodeStaysWithinTheQuota) {
   refuse({"/pods/" + pod}, 500);
   server.patch("nodes", "r-0", {{"spec", {{"unschedulable", true}}}});
   run(2);
-  server.patch(
-      "pods", pod,
-      {{"metadata", {{"annotations", {{"tessera.dev/gang", server.all("gangs").begin()->first}}}}},
-       {"spec", {{"nodeName", "r-0"}}}});
+  const Json annotations{{"tessera.dev/gang", server.all("gangs").begin()->first},
+                         {"tessera.dev/rank", "0"}};
+  server.patch("pods", pod,
+               {{"metadata", {{"annotations", annotations}}}, {"spec", {{"nodeName", "r-0"}}}});
   allow_all();
   server.patch("jobs", "train", {{"spec", {{"parallelism", 2}, {"completions", 2}}}});
   run(60);
