@@ -142,8 +142,12 @@ Provisioner::Step Provisioner::without_nodes(const core::WorkloadState& gang,
   if (attempt_.request != request_name({record_.name(), record->uid}, attempt_.number))
     return give_back("its Gang was deleted, together with its ProvisioningRequest");
   const SeenRequests& all = catalog().requests_of(record_.name());
-  if (const auto seen = all.find(attempt_.request); seen != all.end())
-    return follow_request(gang, check, seen->second);
+  const auto seen = all.find(attempt_.request);
+  const bool is_provisioned = seen != all.end() && seen->second.provisioned_at;
+  if (!size_) size_ = gang.workload->total_pods();
+  if (!is_provisioned && size_ != gang.workload->total_pods())
+    return give_back("its size has changed, so it needs another request");
+  if (seen != all.end()) return follow_request(gang, check, seen->second);
   if (const std::string fault = catalog().fault_of(check); !fault.empty()) return {fault};
   Step step{"ProvisioningRequest " + attempt_.request + " is being created"};
   attempt_.node_selector.clear();
@@ -182,6 +186,7 @@ Provisioner::Step Provisioner::begin_attempt(const core::WorkloadState& gang,
   attempt_.templates = std::ssize(pods);
   attempt_.managed_resources = config.managed_resources;
   has_settled_ = false;
+  size_ = gang.workload->total_pods();
   return {"ProvisioningRequest " + attempt_.request + " is being created"};
 }
 

@@ -50,7 +50,8 @@ class Provisioner : public NodeOrders {
   RequestWriter writer_;
   bool is_ending_;  // The request of `attempt_` belongs to an admission that has ended.
   bool has_settled_ = false;
-  std::string check_;  // The request is for this check.
+  std::optional<std::int64_t> size_;  // The gang had this many pods when its attempt began.
+  std::string check_;                 // The request is for this check.
   std::string refusal_;
   std::uint64_t refused_gang_ = 0;  // `refusal_` holds while the gang has this hash.
 };

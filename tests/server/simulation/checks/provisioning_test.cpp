@@ -96,6 +96,19 @@ TEST_F(Provisioning, APreemptedGangLosesItsRequestWithoutAFailure) {
   EXPECT_EQ(gang_status("first")["provisioning"], (Json{{"attempt", 1}}));
 }
 
+TEST_F(Provisioning, AGangThatIsResizedWhileItWaitsMakesAnotherRequest) {
+  respond_with(Response::kPending);
+  serve(options);
+  add_job({"train", 2});
+  for (const std::int64_t pods : {3, 1}) {
+    run(10);
+    workloads.resize("train", pods);
+    run(30);
+    EXPECT_EQ(number(only(kRequests), {"spec", "podSets", "count"}), pods);
+  }
+  EXPECT_EQ(gang_status("train")["provisioning"].value("failures", 0), 0);
+}
+
 struct FailedProvisioning : Provisioning,
                             testing::WithParamInterface<std::pair<Response, const char*>> {};
 INSTANTIATE_TEST_SUITE_P(Each, FailedProvisioning,
