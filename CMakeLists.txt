@@ -65,7 +65,7 @@ if(TESSERA_HAS_GOLD)
 endif()
 
 add_library(tessera_warnings INTERFACE)
-target_compile_options(tessera_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion $<$<BOOL:${TESSERA_WERROR}>:-Werror>
+target_compile_options(tessera_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror=switch $<$<BOOL:${TESSERA_WERROR}>:-Werror>
   # g++ 12 warns of overlapping copies in `"x" + std::string` without cause (its bug 105651).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
 target_include_directories(tessera_warnings INTERFACE ${CMAKE_SOURCE_DIR})

@@ -47,7 +47,8 @@ ProfileField tuned(ProfileField of_choices) {
 }
 
 std::vector<ProfileField> placement_fields() {
-  const std::vector<std::string> algorithms{"BestFit", "LeastFreeCapacity", "MostFreeCapacity"};
+  const std::vector<std::string> algorithms(topology::kAlgorithmNames.begin(),
+                                            topology::kAlgorithmNames.end());
   return {
       about(tuned(choice("algorithm.required", &Profile::required, algorithms)),
             "How domains are chosen for required requests."),

@@ -5,11 +5,14 @@
 // include topology. Plain values; the rule named beside each choice says what its values do.
 #pragma once
 
+#include <array>
 #include <cstdint>
 
 namespace tessera::topology {
 
 enum class Algorithm : std::uint8_t { kBestFit, kLeastFreeCapacity, kMostFreeCapacity };
+/// These are the names of the algorithms in a profile, in the same order.
+inline constexpr std::array kAlgorithmNames = {"BestFit", "LeastFreeCapacity", "MostFreeCapacity"};
 enum class BalancedPlacement : std::uint8_t { kOff, kWhenFewer, kKueue };
 enum class LeaderFilters : std::uint8_t { kOwn, kWorkers };  // Kueue issue 15373
 enum class SliceRemainder : std::uint8_t { kReject, kKueue, kSmallerLast };

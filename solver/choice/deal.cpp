@@ -6,19 +6,12 @@
 namespace tessera::solver {
 namespace {
 
-/// Negative if `a` comes first. Packing orders put the most slices first, LeastFreeCapacity the
-/// fewest. Among equals the fewest pods come first (the tighter domain), except in
-/// MostFreeCapacity.
+/// Negative if `a` comes first.
 int compare_capacity(std::int64_t slices_a, std::int64_t pods_a, std::int64_t slices_b,
-                     std::int64_t pods_b, Algorithm algorithm) {
-  if (slices_a != slices_b) {
-    const bool less =
-        algorithm == Algorithm::kLeastFreeCapacity ? slices_a < slices_b : slices_a > slices_b;
-    return less ? -1 : 1;
-  }
+                     std::int64_t pods_b, const DomainOrder& order) {
+  if (slices_a != slices_b) return comes_first(order.by_slices, slices_a, slices_b) ? -1 : 1;
   if (pods_a == pods_b) return 0;
-  const bool less = algorithm == Algorithm::kMostFreeCapacity ? pods_a > pods_b : pods_a < pods_b;
-  return less ? -1 : 1;
+  return comes_first(order.by_pods, pods_a, pods_b) ? -1 : 1;
 }
 
 /// A domain has few children, and they are often in order already.
@@ -52,14 +45,14 @@ bool before_with_leader(const Candidate& a, const Candidate& b, const Ordering& 
   if (ordering.affinity && a.counts.score != b.counts.score) return a.counts.score > b.counts.score;
   const int order =
       compare_capacity(a.counts.slices_with_leader, a.counts.pods_with_leader,
-                       b.counts.slices_with_leader, b.counts.pods_with_leader, ordering.algorithm);
+                       b.counts.slices_with_leader, b.counts.pods_with_leader, ordering);
   return order != 0 ? order < 0 : a.domain < b.domain;
 }
 
 bool before_for_workers(const Candidate& a, const Candidate& b, const Ordering& ordering) {
   if (ordering.affinity && a.counts.score != b.counts.score) return a.counts.score > b.counts.score;
-  const int order = compare_capacity(a.counts.slices, a.counts.pods, b.counts.slices, b.counts.pods,
-                                     ordering.algorithm);
+  const int order =
+      compare_capacity(a.counts.slices, a.counts.pods, b.counts.slices, b.counts.pods, ordering);
   return order != 0 ? order < 0 : a.domain < b.domain;
 }
 
@@ -113,7 +106,7 @@ void consume(std::span<Candidate> list, const Load& load, const Ordering& orderi
       return amount(c.counts, unit, leading) >= left && c.counts.leaders >= leaders;
     };
     const std::span<const Candidate> rest = list.subspan(i);
-    const Candidate& chosen = ordering.best_fit() && covers(list[i])
+    const Candidate& chosen = ordering.ends_with_best_fit && covers(list[i])
                                   ? rest[best_fit(rest, left, leaders, unit, ordering)]
                                   : list[i];
     if (covers(chosen)) {

@@ -9,8 +9,7 @@
 #include <span>
 #include <vector>
 
-#include "solver/choice/options.h"
-#include "solver/counting/count_table.h"
+#include "solver/choice/domain_order.h"
 
 namespace tessera::solver {
 
@@ -27,14 +26,6 @@ struct Share {
   std::int64_t leaders = 0;
 };
 
-/// How lists are ordered and whether the last domain is picked by best fit.
-struct Ordering {
-  Algorithm algorithm = Algorithm::kBestFit;
-  bool affinity = false;
-
-  bool best_fit() const { return algorithm == Algorithm::kBestFit; }
-};
-
 /// The ordering that the options give a request. `scored`: some domain may have a score. Without
 /// scores, affinity changes nothing.
 inline Ordering ordering_for(const ResolvedRequest& request, const SearchOptions& options,
@@ -42,7 +33,7 @@ inline Ordering ordering_for(const ResolvedRequest& request, const SearchOptions
   const Algorithm algorithm = request.unconstrained ? options.unconstrained
                               : request.required    ? options.required
                                                     : options.preferred;
-  return {algorithm, scored};
+  return {order_of(algorithm), scored};
 }
 
 /// Whether a load is counted in slices or in pods.

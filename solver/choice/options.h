@@ -3,7 +3,7 @@
 // may look.
 //
 // Filled by the planner from the profile (config/), read by place_gang() and by every part of the
-// search. Values; they say what is chosen, not how: the orders are in deal.h, balance in
+// search. Values; they say what is chosen, not how: the orders are in domain_order.h, balance in
 // balanced.h.
 #pragma once
 

@@ -17,7 +17,7 @@ namespace {
 using topology::DomainId;
 using topology::DomainRange;
 
-constexpr Ordering kPlainBestFit{Algorithm::kBestFit, false};
+constexpr Ordering kPlainBestFit{order_of(Algorithm::kBestFit), false};
 
 /// Costs a step for each domain of the list. There is one leader at most.
 Greedy greedy(std::span<const Candidate> list, std::int64_t slices, std::int64_t leaders,

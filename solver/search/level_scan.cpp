@@ -137,24 +137,12 @@ std::int64_t most_slices(const SearchProblem& problem, int level) {
 }
 
 bool plain(const SearchProblem& problem) {
-  return problem.leaders == 0 && !problem.ordering.affinity &&
-         problem.ordering.algorithm != Algorithm::kMostFreeCapacity && problem.slices() > 0;
+  return problem.leaders == 0 && !problem.ordering.affinity && problem.ordering.can_use_buckets() &&
+         problem.slices() > 0;
 }
 
 bool takes_all(const SearchProblem& problem, const Counts& counts) {
   return counts.slices_with_leader >= problem.slices() && counts.leaders >= problem.leaders;
-}
-
-/// True if `a` is chosen before `b`, when both take the whole load: the higher score first, then
-/// the tighter one, or the roomier one for MostFreeCapacity.
-bool chosen_before(const Counts& a, const Counts& b, const Ordering& ordering) {
-  if (ordering.affinity && a.score != b.score) return a.score > b.score;
-  const bool most = ordering.algorithm == Algorithm::kMostFreeCapacity;
-  if (a.slices_with_leader != b.slices_with_leader) {
-    return (a.slices_with_leader < b.slices_with_leader) != most;
-  }
-  return a.pods_with_leader != b.pods_with_leader &&
-         (a.pods_with_leader < b.pods_with_leader) != most;
 }
 
 /// The score that a domain must have. Only a required request, and the single-domain rule of
@@ -162,7 +150,7 @@ bool chosen_before(const Counts& a, const Counts& b, const Ordering& ordering) {
 /// (4.4, 4.8).
 std::optional<std::int64_t> wanted_score(const SearchProblem& problem, int level) {
   if (!problem.ordering.affinity || problem.request->required ||
-      problem.ordering.algorithm == Algorithm::kLeastFreeCapacity) {
+      problem.ordering.by_slices == First::kTighter) {
     return std::nullopt;
   }
   problem.steps->spend(steps_of_pass(problem.tree->existing(level)));
@@ -207,7 +195,7 @@ Shortfall required_shortfall(const SearchProblem& problem, int level) {
   }
   // `fits` is what the first domain in the order for leaders holds. LeastFreeCapacity begins with
   // the fullest domain, so there it is the most that any domain holds.
-  const bool least = problem.ordering.algorithm == Algorithm::kLeastFreeCapacity;
+  const bool least = problem.ordering.by_slices != First::kRoomier;
   std::optional<Candidate> front;
   for (std::uint32_t d = range.begin; d < range.end; ++d) {
     const Candidate candidate{DomainId{d}, problem.table->at(DomainId{d})};

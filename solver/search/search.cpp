@@ -58,7 +58,7 @@ class Spread {
     lead_first(rest_, left_, leaders, Unit::kSlices);
     while (leaders > 0 && !rest_.empty() && rest_[0].counts.leaders > 0) {
       std::size_t pick = 0;
-      if (ordering_.best_fit() && rest_[0].counts.slices_with_leader >= left_) {
+      if (ordering_.ends_with_best_fit && rest_[0].counts.slices_with_leader >= left_) {
         pick = best_fit(rest_, left_, leaders, Unit::kSlices, ordering_);
       }
       taken_.push_back(rest_[pick]);
@@ -85,7 +85,7 @@ class Spread {
     std::make_heap(rest_.begin(), rest_.end(), after);
     while (left_ > 0 && !rest_.empty() && problem_.steps->spend(kStepsOfTaking)) {
       const bool last = rest_[0].counts.slices >= left_;
-      const Candidate& taken = last && ordering_.best_fit() ? tightest() : rest_[0];
+      const Candidate& taken = last && ordering_.ends_with_best_fit ? tightest() : rest_[0];
       taken_.push_back(taken);
       left_ -= taken.counts.slices;
       std::pop_heap(rest_.begin(), rest_.end(), after);

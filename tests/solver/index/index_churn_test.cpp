@@ -47,7 +47,9 @@ std::vector<Shape> random_shapes(Dice& dice, const WorldSpec& world) {
       default:
         shape.gang = random_gang(dice, world);
     }
-    const auto algorithm = [&dice] { return static_cast<solver::Algorithm>(dice.below(3)); };
+    const auto algorithm = [&dice] {
+      return static_cast<solver::Algorithm>(dice.below(std::ssize(topology::kAlgorithmNames)));
+    };
     if (dice.percent(30)) shape.options.required = algorithm();
     if (dice.percent(30)) shape.options.preferred = algorithm();
     if (dice.percent(30)) shape.options.unconstrained = algorithm();
@@ -113,6 +115,11 @@ class Churn {
       EXPECT_EQ(world_.text(world_.place(shape.gang, shape.options, Search::kIndex)),
                 fresh.text(fresh.place(shape.gang, shape.options, Search::kPlain)));
     }
+  }
+
+  void use_only(solver::Algorithm algorithm) {
+    for (Shape& each : shapes_)
+      each.options.required = each.options.preferred = each.options.unconstrained = algorithm;
   }
 
   int placed = 0, refused = 0;
@@ -265,6 +272,21 @@ TEST(IndexChurn, SaysItWhereADomainHasManyChildren) {
        .nodes_in_rack = 90,
        .index = {.max_keys = 40, .max_age_cycles = 1000, .threads = 1}},
       3, 20'000);
+}
+
+/// The racks are so many that the index searches them by buckets.
+TEST(EachAlgorithm, ChoosesTheSameDomainsWithAndWithoutTheIndex) {
+  for (std::size_t i = 0; i < topology::kAlgorithmNames.size(); ++i) {
+    SCOPED_TRACE(topology::kAlgorithmNames[i]);
+    LiveWorldSpec spec;
+    spec.racks_in_block = solver::Buckets::kWidth;
+    spec.nodes_in_rack = 3;
+    LiveWorld world(spec, i);
+    Churn churn(world, i);
+    churn.use_only(static_cast<solver::Algorithm>(i));
+    for (int step = 0; step < 2000 && !HasFailure(); ++step) churn.step();
+    EXPECT_GT(churn.placed, 100);
+  }
 }
 
 }  // namespace
