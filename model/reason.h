@@ -3,6 +3,7 @@
 // conditions, metrics and JSON.
 #pragma once
 
+#include <span>
 #include <string_view>
 
 namespace tessera::core {
@@ -37,10 +38,30 @@ enum class Reason {
   kReserved,
   kPatience,
   kInvalid,
+  // Only a Gang in a cluster has these.
+  kBypassed,
+  kPartial,
+  kUnbound,
+  kPodsNotReady,
+  kTerminating,
+  kPreempted,
+  kShrinking,
+  kEnd,  // This is not a reason, but their number.
 };
+
+struct ReasonRow {
+  Reason reason = Reason::kNone;
+  /// `kueue` has the closest condition reasons of Kueue, and `slurm` the closest code of squeue.
+  std::string_view name, kueue, slurm, meaning;
+};
+/// Returns a row for each reason, in the order of the enum.
+std::span<const ReasonRow> reason_rows();
 
 /// "TopologyFit", "Quota", ...; kNone is "-".
 std::string_view reason_name(Reason reason);
+std::string_view reason_meaning(Reason reason);
+/// Returns kNone for any other name, such as that of an eviction.
+Reason reason_named(std::string_view name);
 
 /// The four words of a result.
 enum class Outcome { kPlaced, kWaits, kNever, kInvalid };

@@ -29,9 +29,8 @@ constexpr std::array kMoves = {
 }  // namespace
 
 std::string_view phase_name(GangPhase phase) {
-  constexpr std::array<std::string_view, 10> kNames = {
-      "Pending",   "Suspended",  "Placing",  "Admitted", "Running",
-      "Replacing", "Preempting", "Evicting", "Evicted",  "Finished"};
+  constexpr std::array<std::string_view, 8> kNames = {
+      "Pending", "Suspended", "Placing", "Admitted", "Running", "Evicting", "Evicted", "Finished"};
   return kNames.at(static_cast<std::size_t>(phase));
 }
 

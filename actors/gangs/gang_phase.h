@@ -2,8 +2,7 @@
 // GangPhase: where one gang is in its life, and which phase may follow which
 // (docs/internals/engine.md).
 //
-// Values and pure functions. Only GangTable moves phases. Nothing leads to Replacing and Preempting
-// yet.
+// Values and pure functions. Only GangTable moves phases.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +18,6 @@ enum class GangPhase : std::uint8_t {
   kPlacing,
   kAdmitted,
   kRunning,
-  kReplacing,
-  kPreempting,
   kEvicting,
   kEvicted,
   kFinished,

@@ -8,50 +8,11 @@
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
 #include "model/reason.h"
-#include "output/text/reason_meaning.h"
 #include "output/text/table.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::app {
 namespace {
-
-using core::Reason;
-
-/// Kueue's condition reason and Slurm's code (squeue %r) for each of ours.
-struct ReasonRow {
-  Reason reason;
-  const char *kueue, *slurm;
-};
-constexpr ReasonRow kReasons[] = {
-    {Reason::kTopologyFit, "TopologyPlacementFailed", "Resources"},
-    {Reason::kQuota, "WaitingForQuota, ExceedsMaxQuota", "AssocGrpGRES"},
-    {Reason::kQuotaParent, "WaitingForQuota, ExceedsMaxQuota, Suspended", "AssocGrpGRES"},
-    {Reason::kQueueMissing, "Misconfigured", "PartitionInactive"},
-    {Reason::kQueueStopped, "Suspended", "PartitionDown"},
-    {Reason::kFragmented, "TopologyPlacementFailed", "Resources"},
-    {Reason::kNodeHealth, "TopologyPlacementFailed", "ReqNodeNotAvail"},
-    {Reason::kTaint, "TopologyPlacementFailed", "BadConstraints"},
-    {Reason::kAffinity, "TopologyPlacementFailed", "BadConstraints"},
-    {Reason::kNodeSelector, "TopologyPlacementFailed", "BadConstraints"},
-    {Reason::kFlavor, "NoMatchingFlavor", "BadConstraints"},
-    {Reason::kTopologyMissing, "Suspended", "BadConstraints"},
-    {Reason::kExclusive, "TopologyPlacementFailed", "Resources"},
-    {Reason::kSpread, "TopologyPlacementFailed", "Resources"},
-    {Reason::kMinMembers, "TopologyPlacementFailed", "Resources"},
-    {Reason::kBehindHead, "-", "Priority"},
-    {Reason::kDeferred, "-", "Priority"},
-    {Reason::kBudget, "-", "None"},
-    {Reason::kNamespace, "Misconfigured", "AccountNotAllowed"},
-    {Reason::kInactive, "Deactivated", "JobHeldUser"},
-    {Reason::kGated, "AdmissionGated", "JobHeldUser"},
-    {Reason::kAdmissionCheck, "PendingEvaluation", "Prolog"},
-    {Reason::kBackoff, "-", "BeginTime"},
-    {Reason::kLimitRange, "Misconfigured", "QOSMaxGRESPerJob"},
-    {Reason::kPreempting, "WaitingForPreemptedWorkloads", "Resources"},
-    {Reason::kReserved, "-", "Priority"},
-    {Reason::kPatience, "-", "Resources"},
-    {Reason::kInvalid, "TopologyPlacementFailed, Misconfigured", "BadConstraints"},
-};
 
 struct ExitRow {
   Exit exit;
@@ -79,9 +40,9 @@ constexpr ExitRow kExits[] = {
 
 std::string reasons() {
   output::Table table({{"REASON"}, {"KUEUE"}, {"SLURM"}, {"MEANING"}});
-  for (const ReasonRow& row : kReasons) {
-    table.add({std::string(core::reason_name(row.reason)), row.kueue, row.slurm,
-               std::string(output::reason_meaning(row.reason))});
+  for (const core::ReasonRow& row : core::reason_rows().subspan(1)) {
+    table.add({std::string(row.name), std::string(row.kueue), std::string(row.slurm),
+               std::string(row.meaning)});
   }
   return table.text();
 }

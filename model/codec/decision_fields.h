@@ -10,7 +10,7 @@ namespace tessera::core {
 
 /// The names that reason_name() gives, as a table.
 struct ReasonNames {
-  static constexpr std::size_t size() { return values_up_to(Reason::kInvalid); }
+  static constexpr std::size_t size() { return static_cast<std::size_t>(Reason::kEnd); }
   std::string_view operator[](std::size_t i) const { return reason_name(static_cast<Reason>(i)); }
 };
 template <>

@@ -15,6 +15,25 @@
 
 namespace tessera::core {
 
+inline constexpr std::size_t kLongestEscape = 6;
+
+constexpr bool needs_escape(char c) {
+  return static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\';
+}
+
+/// Writes the escape sequence of a character that needs one, and returns its end.
+inline char* write_escape(char c, char* out) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  const auto byte = static_cast<unsigned char>(c);
+  *out++ = '\\';
+  if (byte >= 0x20) {
+    *out++ = c;
+    return out;
+  }
+  for (const char each : {'u', '0', '0', kDigits[byte >> 4U], kDigits[byte & 15U]}) *out++ = each;
+  return out;
+}
+
 class JsonText {
  public:
   explicit JsonText(std::string& text) : text_(&text), at_(text.data() + text.size()), end_(at_) {}
@@ -71,22 +90,12 @@ class JsonText {
   /// `left`: characters of the text from here on. Afterwards there is still room for the rest and
   /// the closing quote.
   void write_char(char c, std::size_t left) {
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x20 && c != '"' && c != '\\') [[likely]] {
+    if (!needs_escape(c)) [[likely]] {
       *at_++ = c;
       return;
     }
-    constexpr std::size_t kLongest = 6;
-    need(kLongest + left);
-    *at_++ = '\\';
-    if (byte >= 0x20) {
-      *at_++ = c;
-      return;
-    }
-    put("u00");
-    *at_++ = kDigits[byte >> 4];
-    *at_++ = kDigits[byte & 15];
+    need(kLongestEscape + left);
+    at_ = write_escape(c, at_);
   }
 
   /// True if one of eight characters is below 0x20, a quote or a backslash. It may also be true if

@@ -6,8 +6,8 @@
 #include <optional>
 #include <set>
 
+#include "model/reason.h"
 #include "output/text/preemption_text.h"
-#include "output/text/reason_meaning.h"
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
 #include "topology/nodes/locks.h"
@@ -232,7 +232,7 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
     case Reason::kReserved:
       return "it fits only on hosts that are reserved for " + decision.detail;
     case Reason::kPatience:
-      return std::string(reason_meaning(decision.reason));
+      return std::string(core::reason_meaning(decision.reason));
     case Reason::kInactive:
       return "spec.active is false";
     case Reason::kGated:

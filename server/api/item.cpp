@@ -9,10 +9,10 @@
 
 #include "actors/capacity/state_hash.h"
 #include "ingest/fields/timestamp.h"
+#include "model/reason.h"
 #include "output/json/placed_assignment.h"
 #include "output/json/pod_set_json.h"
 #include "output/json/workload_json.h"
-#include "output/text/reason_meaning.h"
 #include "server/api/versions.h"
 #include "server/objects/gang_update.h"
 
@@ -61,7 +61,7 @@ std::vector<Json> conditions_of(const WorkloadState& gang) {
     add("QuotaReserved", false, "Gated", "its job runs already", gang.since);
   } else {
     add("QuotaReserved", false, waiting_reason(gang),
-        gang.message.empty() ? std::string(output::reason_meaning(gang.reason)) : gang.message,
+        gang.message.empty() ? std::string(core::reason_meaning(gang.reason)) : gang.message,
         gang.since);
   }
   if (gang.eviction) {

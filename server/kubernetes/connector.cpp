@@ -39,7 +39,7 @@ class Connector::State : public Mirror::Listener {
     if (phase_ != Phase::kLeading) return;
     events_.add({pod.name.namespace_name,
                  {"v1", "Pod", pod.name.name, pod.uid},
-                 "Bypassed",
+                 std::string(core::reason_name(core::Reason::kBypassed)),
                  "the scheduling gate tessera.dev/gang was removed without a release, so the pod "
                  "starts outside its gang's placement: leave that gate to Tessera"});
     actor_->post([this] { send_events(); });

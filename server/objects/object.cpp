@@ -10,6 +10,7 @@
 #include "actors/capacity/state_hash.h"
 #include "ingest/fields/timestamp.h"
 #include "ingest/reader/reader.h"
+#include "model/codec/json_text.h"
 #include "server/journal/compress.h"
 
 namespace tessera::live {
@@ -30,8 +31,8 @@ void put_hex(std::uint64_t number, std::string& text, std::size_t from, std::siz
 bool needs_escapes(std::string_view text) {
   static constexpr auto kIsEscaped = [] {
     std::array<std::uint8_t, 256> table{};
-    std::fill_n(table.begin(), 0x20, 1);
-    table['"'] = table['\\'] = 1;
+    for (std::size_t c = 0; c < table.size(); ++c)
+      table[c] = core::needs_escape(static_cast<char>(c)) ? 1 : 0;
     return table;
   }();
   unsigned found = 0;
@@ -162,11 +163,11 @@ void append_string(std::string_view text, std::string& out) {
   out += '"';
   std::size_t from = 0;
   for (std::size_t i = needs_escapes(text) ? 0 : text.size(); i < text.size(); ++i) {
-    const auto c = static_cast<unsigned char>(text[i]);
-    if (c >= 0x20 && c != '"' && c != '\\') continue;
-    out.append(text, from, i - from) += '\\';
-    from = c >= 0x20 ? i : i + 1;
-    if (c < 0x20) out += {'u', '0', '0', kHex[c >> 4U], kHex[c & 15U]};
+    if (!core::needs_escape(text[i])) continue;
+    std::array<char, core::kLongestEscape> escape{};
+    out.append(text, from, i - from)
+        .append(escape.data(), core::write_escape(text[i], escape.data()));
+    from = i + 1;
   }
   out.append(text, from) += '"';
 }

@@ -8,11 +8,11 @@
 
 #include "actors/engine/offline_scheduler.h"
 #include "config/schema.h"
+#include "model/reason.h"
 #include "output/json/explanation_json.h"
 #include "output/json/json_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"
-#include "output/text/reason_meaning.h"
 #include "output/text/replacement_text.h"
 #include "output/text/state_text.h"
 #include "output/text/summary.h"
@@ -86,7 +86,7 @@ output::WaitRecord wait_record(const core::WorkloadState& gang, const config::Pr
   output::WaitRecord record{.workload = gang.workload->key(),
                             .origin = gang.workload->origin.display(),
                             .reason = api::reason_of(gang),
-                            .message = std::string(output::reason_meaning(reason)),
+                            .message = std::string(core::reason_meaning(reason)),
                             .profile = profile.name,
                             .cluster_queue = gang.cluster_queue};
   if (reason == core::Reason::kInvalid) record.outcome = core::Outcome::kInvalid;

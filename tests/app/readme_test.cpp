@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "model/reason.h"
 #include "tests/app/run_tessera.h"
 
 namespace tessera::app_test {
@@ -185,6 +186,12 @@ TEST(Docs, IndexListsEveryPage) {
     const std::string target = "(" + page.substr(page.find('/') + 1) + ")";
     EXPECT_NE(index_page.find(target), std::string::npos) << "no link to " << page;
   }
+}
+
+TEST(Docs, TheReferenceNamesEachReason) {
+  const std::string page = read_file(source_file("docs/reference/reasons-and-exit-codes.md"));
+  for (const core::ReasonRow& row : core::reason_rows().subspan(1))
+    EXPECT_NE(page.find("`" + std::string(row.name) + "`"), std::string::npos) << row.name;
 }
 
 TEST(Readme, IsShort) { EXPECT_LE(read_file(source_file("README.md")).size(), 10'000u); }

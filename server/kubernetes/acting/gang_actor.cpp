@@ -132,7 +132,8 @@ void GangActor::reconcile() {
   if (gang_ && gang_->finished()) {
     // Its pods can outlive it, and none of them may start on a node that it has given back.
     if (!fence_.stop_all(members()) || !end_provisioning()) return;
-    if (old == nullptr || old->phase == "Finished" || record({"Finished"}, Lane::kBackground))
+    if (old == nullptr || old->phase == RecordPhase::kFinished ||
+        record({RecordPhase::kFinished}, Lane::kBackground))
       retire();
     return;
   }
@@ -226,14 +227,17 @@ std::optional<GangStatus> GangActor::waiting_status() {
     return waiting_reason_.status(*gang_, shared_.summaries, *calls_);
   for (auto each = members().begin(); gang_->runs && each != members().end(); ++each) {
     if (each->second->bypassed())
-      return GangStatus{"Waiting", "Bypassed", bypassed_text(*gang_->workload, *each->second)};
+      return GangStatus::of(RecordPhase::kWaiting, core::Reason::kBypassed,
+                            bypassed_text(*gang_->workload, *each->second));
   }
   if (gang_->runs && record_.current() != nullptr)
-    return GangStatus{"Waiting", "Gated", "pods of an earlier admission still run"};
+    return GangStatus::of(RecordPhase::kWaiting, core::Reason::kGated,
+                          "pods of an earlier admission still run");
   if (gang_->runs || gang_->reason == core::Reason::kNone) return std::nullopt;
-  if (gang_->facts.awaits_pods) return GangStatus{"Waiting", "MinMembers", core::kMissingPods};
+  if (gang_->facts.awaits_pods)
+    return GangStatus::of(RecordPhase::kWaiting, core::Reason::kMinMembers, core::kMissingPods);
   if (!denial().empty() && (backs_off || !gang_->facts.held_by.empty()))
-    return GangStatus{"Waiting", "Invalid", denial()};
+    return GangStatus::of(RecordPhase::kWaiting, core::Reason::kInvalid, denial());
   std::optional<GangStatus> status = waiting_reason_.status(
       *gang_, shared_.summaries, *calls_, anti_affinity_text(shared_.mirror, *gang_->workload));
   if (status && backs_off && !why_evicted_.empty()) status->message += ": " + why_evicted_;
@@ -254,8 +258,7 @@ bool GangActor::awaits_nodes() {
   }
   refresh_status(0);
   GangStatus status = start_.status;
-  std::tie(status.phase, status.reason, status.message) =
-      std::tuple("Waiting", "AdmissionCheck", std::move(step->message));
+  status.set(RecordPhase::kWaiting, core::Reason::kAdmissionCheck, std::move(step->message));
   if (!record(status, Lane::kUrgent)) return true;
   tell(status);
   notices_.write_conditions(members(), *calls_);
@@ -272,12 +275,13 @@ void GangActor::run() {
     announce("NodeReplaced", moves_note(*gang_, shared_.mirror.nodes()), true);
   Directive directive = supervisor_.admitted(*gang_, denial(), announced_);
   if (!gang_->may_start() && !directive.order) {
-    const GangStatus status{"Waiting", "AdmissionCheck",
-                            "its queue has admission checks, which only Kueue runs: submit the job "
-                            "through Kueue, and delegate the queue with the mark " +
-                                std::string(core::kDelegationMark) +
-                                "; Tessera itself serves one provisioning check if "
-                                "kubernetes.provisioning.enabled is set"};
+    const auto status =
+        GangStatus::of(RecordPhase::kWaiting, core::Reason::kAdmissionCheck,
+                       "its queue has admission checks, which only Kueue runs: submit the job "
+                       "through Kueue, and delegate the queue with the mark " +
+                           std::string(core::kDelegationMark) +
+                           "; Tessera itself serves one provisioning check if "
+                           "kubernetes.provisioning.enabled is set");
     record(status, Lane::kBackground);
     return tell(status);
   }
@@ -333,34 +337,38 @@ void GangActor::describe_trouble() {
   constexpr std::int64_t kPatience = 10 * kSecond;
   Trouble trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), true);
   const Census& pods = supervisor_.census();
-  if (trouble.reason.empty() && start_.recorded &&
+  if (!trouble.exists() && start_.recorded &&
       (pods.lacks_pods || pods.has_idle_slots || pods.misses_pods))
-    trouble = {"MinMembers", std::string("its nodes are booked, but ") + core::kMissingPods};
+    trouble = {core::Reason::kMinMembers,
+               std::string("its nodes are booked, but ") + core::kMissingPods};
   if (const Job* job = pods.lacks_pods ? shared_.mirror.job(*gang_->workload) : nullptr) {
     if (const std::string old = shared_.mirror.old_pod_of(*job); !old.empty())
-      trouble = {"Terminating", "the job is resumed when its old pod " + old + " is gone"};
+      trouble = {core::Reason::kTerminating,
+                 "the job is resumed when its old pod " + old + " is gone"};
   }
   // A large gang that is starting always has some pod that is not bound yet.
   const std::int64_t advance = pods.bound;
-  if (trouble.reason.empty() ||
-      (std::exchange(start_.bound, advance) < advance && trouble.reason != "Partial"))
+  if (!trouble.exists() ||
+      (std::exchange(start_.bound, advance) < advance && trouble.reason != core::Reason::kPartial))
     start_.delayed_since = 0;
-  if (!trouble.reason.empty() && start_.delayed_since == 0) start_.delayed_since = calls_->now();
-  if (!trouble.reason.empty() && calls_->now() < start_.delayed_since + kPatience) {
+  if (trouble.exists() && start_.delayed_since == 0) start_.delayed_since = calls_->now();
+  if (trouble.exists() && calls_->now() < start_.delayed_since + kPatience) {
     calls_->wake_at(start_.delayed_since + kPatience);
     trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), false);
-  } else if (!trouble.reason.empty()) {
+  } else if (trouble.exists()) {
     notices_.write_growth_conditions(supervisor_.slots(), growth_trouble(*gang_), *calls_);
   }
-  if (!writer_.denial().empty() && pods.waiting > 0) trouble = {"Invalid", writer_.denial()};
+  if (!writer_.denial().empty() && pods.waiting > 0)
+    trouble = {core::Reason::kInvalid, writer_.denial()};
   const std::vector<Pod*>& seen = supervisor_.slots().pods();
   if (const auto pod = std::find_if(seen.begin(), seen.end(), std::mem_fn(&Pod::bypassed));
       pod != seen.end())
-    trouble.add("Bypassed", bypassed_text(*gang_->workload, **pod));
+    trouble.add(core::Reason::kBypassed, bypassed_text(*gang_->workload, **pod));
   GangStatus& status = start_.status;
-  std::tie(status.phase, status.reason, status.message) =
-      std::tuple("Admitted", trouble.reason, trouble.message);
-  tell(record_.refusal().empty() ? status : GangStatus{"Admitted", "Invalid", record_.refusal()});
+  status.set(RecordPhase::kAdmitted, trouble.reason, trouble.message);
+  tell(record_.refusal().empty()
+           ? status
+           : GangStatus::of(RecordPhase::kAdmitted, core::Reason::kInvalid, record_.refusal()));
 }
 
 void GangActor::evict() {
@@ -375,12 +383,13 @@ void GangActor::evict() {
   if (reason == core::EvictionReason::kPodsReadyTimeout && why_evicted_.empty())
     why_evicted_ =
         eviction_meaning(*gang_, reason) + (status.message.empty() ? "" : "; " + status.message);
-  status.phase = "Evicting";
+  status.phase = RecordPhase::kEvicting;
   status.reason = core::eviction_name(reason);
   status.message = why_evicted_.empty() ? eviction_meaning(*gang_, reason) : why_evicted_;
   const bool has_no_pods = directive.order.has_value(),
              refused = !record_.refusal().empty() && has_no_pods;
-  tell(refused ? GangStatus{"Waiting", "Invalid", record_.refusal()} : status);
+  tell(refused ? GangStatus::of(RecordPhase::kWaiting, core::Reason::kInvalid, record_.refusal())
+               : status);
   if (!writer_.outcome().stop_refusal.empty())
     status.message += "; " + writer_.outcome().stop_refusal;
   // Nothing can start without a record, so a gang without one needs none to be withdrawn.
@@ -435,7 +444,7 @@ void GangActor::order(core::GangOrder order) {
 void GangActor::begin_reduction(core::GangOrder order) {
   core::WorkloadState after = *gang_;
   live::follow_order(order, after, shared_.runtime.wall_time());
-  GangStatus status{.phase = after.evicting ? "Evicting" : "Admitted",
+  GangStatus status{.phase = after.evicting ? RecordPhase::kEvicting : RecordPhase::kAdmitted,
                     .ready = after.evicting ? start_.status.ready : supervisor_.census().ready,
                     .progress = supervisor_.progress(),
                     .started = after.started};
@@ -450,7 +459,8 @@ void GangActor::begin_reduction(core::GangOrder order) {
 
 /// A gang without a running pod gives its nodes back even if its Gang cannot be written.
 void GangActor::record_reduction() {
-  if (!record_.refusal().empty()) tell({reduction_->status.phase, "Invalid", record_.refusal()});
+  if (!record_.refusal().empty())
+    tell(GangStatus::of(reduction_->status.phase, core::Reason::kInvalid, record_.refusal()));
   const GangRecord* old = record_.current();
   const bool gives_up = !record_.refusal().empty() &&
                         std::none_of(members().begin(), members().end(),

@@ -4,9 +4,9 @@
 #include "actors/preemption/displacement.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/workloads/workload_admission.h"
+#include "model/reason.h"
 #include "output/text/pod_names.h"
 #include "output/text/preemption_text.h"
-#include "output/text/reason_meaning.h"
 #include "topology/text/wording.h"
 
 namespace tessera::kubernetes {
@@ -25,33 +25,35 @@ Trouble open_slots_trouble(const core::WorkloadState& gang, const SlotTracker& s
       std::find(steps.begin(), steps.end(), core::PodStep::kAwaitHost) - steps.begin());
   const std::string who = i < steps.size() ? "pod " + slots.pods()[i]->name.name : "it";
   if (gang.reason == core::Reason::kQuota)
-    return {"Quota", who + " waits, because " + gang.message};
+    return {core::Reason::kQuota, who + " waits, because " + gang.message};
   std::string message =
       who + " waits for a node in place of " + joined(std::vector(names.begin(), names.end()));
   if (gang.promise && !gang.promise->waits_for.empty())
-    return {"NodeHealth", message + ": it gets one when " +
-                              output::awaited_text(*gang.promise, gang.workload->namespace_name)};
+    return {core::Reason::kNodeHealth,
+            message + ": it gets one when " +
+                output::awaited_text(*gang.promise, gang.workload->namespace_name)};
   if (!gang.message.empty()) message += ": " + gang.message;
   if (gang.promise)
     message += "; room is held for " + counted(gang.promise->admission.pods(), "pod", "pods");
-  return {"NodeHealth", message};
+  return {core::Reason::kNodeHealth, message};
 }
 
 Trouble delay_of(const Pod& pod, core::PodStep step) {
   const std::string who = "pod " + pod.name.name;
   if (step == core::PodStep::kAwaitSlot)
-    return {"Partial", "it has more pods than slots, so " + who + " waits"};
+    return {core::Reason::kPartial, "it has more pods than slots, so " + who + " waits"};
   if (step == core::PodStep::kAwaitRoom || step == core::PodStep::kAwaitPredecessor)
-    return {"Terminating", who + " waits for a pod that is terminating on its node"};
-  if (pod.runs() && !pod.bound) return {"Unbound", unbound_text(pod)};
+    return {core::Reason::kTerminating, who + " waits for a pod that is terminating on its node"};
+  if (pod.runs() && !pod.bound) return {core::Reason::kUnbound, unbound_text(pod)};
   return {};
 }
 
 Trouble delay_of_outsider(const core::Workload& workload, const Pod& pod) {
   if (!workload.is_made_of_pods()) return delay_of(pod, core::PodStep::kAwaitSlot);
   const std::string who = "pod " + pod.name.name;
-  if (!pod.other_gates.empty()) return {"Gated", who + " has another scheduling gate"};
-  return {"Invalid", who + " waits, because it names no leaf subgroup of a valid PodGroup"};
+  if (!pod.other_gates.empty()) return {core::Reason::kGated, who + " has another scheduling gate"};
+  return {core::Reason::kInvalid,
+          who + " waits, because it names no leaf subgroup of a valid PodGroup"};
 }
 
 }  // namespace
@@ -131,21 +133,23 @@ Trouble growth_trouble(const core::WorkloadState& gang) {
   using enum core::Reason;
   const std::string start = "the gang cannot grow, because ";
   if (gang.admission->has_open_slots())
-    return {"NodeHealth", start + "it must first replace a node"};
+    return {core::Reason::kNodeHealth, start + "it must first replace a node"};
   if (gang.promise && !gang.promise->waits_for.empty())
-    return {"Preempting", "the gang grows when " +
-                              output::awaited_text(*gang.promise, gang.workload->namespace_name)};
-  if (gang.facts.awaits_pods) return {"MinMembers", start + core::kMissingPods};
+    return {core::Reason::kPreempting,
+            "the gang grows when " +
+                output::awaited_text(*gang.promise, gang.workload->namespace_name)};
+  if (gang.facts.awaits_pods) return {core::Reason::kMinMembers, start + core::kMissingPods};
   if (!gang.workload->held_by.empty())
-    return {"Gated", start + "it is held by " + gang.workload->held_by};
+    return {core::Reason::kGated, start + "it is held by " + gang.workload->held_by};
   const core::Reason reason = gang.growth_reason;
-  if (reason == kNone || reason == kGated) return {"Partial", "the gang keeps its present size"};
+  if (reason == kNone || reason == kGated)
+    return {core::Reason::kPartial, "the gang keeps its present size"};
   const std::string_view why =
       reason == kTopologyFit
           ? "the added pods have no room on the nodes and in the domains that they may use"
       : reason == kMinMembers ? "a group has fewer pods than its minimum"
-                              : output::reason_meaning(reason);
-  return {std::string(core::reason_name(reason)), start + std::string(why)};
+                              : core::reason_meaning(reason);
+  return {reason, start + std::string(why)};
 }
 
 Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, const NodeRoom& nodes,
@@ -153,38 +157,40 @@ Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, co
   if (gang.shed) {
     const std::string pods = counted(gang.shed->pods(), "pod is ", "pods are ");
     if (gang.preempted)
-      return {"Preempted", pods + eviction_meaning(gang, core::EvictionReason::kPreempted)};
-    return {"Shrinking", pods + "stopped, because the gang has lost a part of its nodes or pods"};
+      return {core::Reason::kPreempted,
+              pods + eviction_meaning(gang, core::EvictionReason::kPreempted)};
+    return {core::Reason::kShrinking,
+            pods + "stopped, because the gang has lost a part of its nodes or pods"};
   }
   Trouble found = open_slots_trouble(gang, slots, nodes);
   for (const Pod* pod : slots.pods()) {
-    if (!found.reason.empty() || pod->terminating) continue;
+    if (found.exists() || pod->terminating) continue;
     if (!pod->refusal.empty())
-      found = {"Invalid", "pod " + pod->name.name + " waits: " + pod->refusal};
+      found = {core::Reason::kInvalid, "pod " + pod->name.name + " waits: " + pod->refusal};
     if (!pod->other_gates.empty())
-      found = {"Gated", "pod " + pod->name.name + " has another scheduling gate"};
+      found = {core::Reason::kGated, "pod " + pod->name.name + " has another scheduling gate"};
     if (pod->bound && !pod->trouble.empty())
-      found = {"PodsNotReady", "pod " + pod->name.name + " on node " + pod->node +
-                                   " is not ready: " + pod->trouble};
+      found = {core::Reason::kPodsNotReady, "pod " + pod->name.name + " on node " + pod->node +
+                                                " is not ready: " + pod->trouble};
   }
   for (const Pod* pod : slots.outsiders()) {
     if (!pod->overdue) continue;
-    found.add("Terminating", overdue_text(*pod));
+    found.add(core::Reason::kTerminating, overdue_text(*pod));
     return found;
   }
   if (!has_lasted) return found;
-  for (std::size_t i = 0; found.reason.empty() && i < slots.pods().size(); ++i)
+  for (std::size_t i = 0; !found.exists() && i < slots.pods().size(); ++i)
     found = delay_of(*slots.pods()[i], slots.result().steps[i]);
   for (const Pod* pod : slots.outsiders()) {
-    if (found.reason.empty() && !pod->released()) found = delay_of_outsider(*gang.workload, *pod);
+    if (!found.exists() && !pod->released()) found = delay_of_outsider(*gang.workload, *pod);
   }
-  for (std::size_t p = 0; found.reason.empty() && !gang.workload->gang.is_tree() &&
-                          p < gang.admission->pod_sets.size();
+  for (std::size_t p = 0;
+       !found.exists() && !gang.workload->gang.is_tree() && p < gang.admission->pod_sets.size();
        ++p) {
     if (gang.admission->pod_sets[p].count < slots.view().wanted(p))
-      found = {"Partial", "it asks for more pods than it has slots"};
+      found = {core::Reason::kPartial, "it asks for more pods than it has slots"};
   }
-  if (found.reason == "Partial") found.message += ": " + growth_trouble(gang).message;
+  if (found.reason == core::Reason::kPartial) found.message += ": " + growth_trouble(gang).message;
   return found;
 }
 

@@ -17,12 +17,14 @@ std::string overdue_text(const Pod& pod);
 std::string bypassed_text(const core::Workload& workload, const Pod& pod);
 
 struct Trouble {
-  std::string reason, message;  // Both are empty if the gang works.
+  core::Reason reason = core::Reason::kNone;
+  std::string message = {};
 
+  bool exists() const { return reason != core::Reason::kNone; }
   /// An earlier reason stays.
-  void add(const char* other, const std::string& text) {
-    message += (reason.empty() ? "" : "; ") + text;
-    if (reason.empty()) reason = other;
+  void add(core::Reason other, const std::string& text) {
+    message += (exists() ? "; " : "") + text;
+    if (!exists()) reason = other;
   }
 };
 

@@ -43,7 +43,7 @@ KueueRecord::Order KueueRecord::decide(const core::WorkloadState& gang,
   if (workload.evicted) return gang.theirs || stops ? Order() : taking_back(workload);
   if (!gang.admission) return wait(gang, workload), Order();
   if (differs && denials_ >= kDenialsBeforePause) {
-    tell(gang, workload, {"Waiting", "Invalid", denial_});
+    tell(gang, workload, GangStatus::of(RecordPhase::kWaiting, core::Reason::kInvalid, denial_));
     denials_ = 0;
     core::GangOrder order = taking_back(workload);
     if (!workload.holds) order.requeue_at = shared_.runtime.wall_time() + 60 * kSecond;
@@ -72,7 +72,7 @@ void KueueRecord::explain_growth(const core::WorkloadState& gang, const KueueWor
   if (explained_slice_ != later->trimmed.uid) to_workload_.forget_reasons();
   explained_slice_ = later->trimmed.uid;
   const Trouble why = growth_trouble(gang);
-  tell(gang, *later, {"Waiting", why.reason, why.message});
+  tell(gang, *later, GangStatus::of(RecordPhase::kWaiting, why.reason, why.message));
 }
 
 void KueueRecord::wait(const core::WorkloadState& gang, const KueueWorkload& workload) {
@@ -106,7 +106,7 @@ KueueRecord::Order KueueRecord::reserve(const core::WorkloadState& gang,
   sent_admission_ = true;
   write(workload,
         reserve_request(workload, *gang.admission, shared_.mirror, shared_.runtime.wall_time()));
-  tell(gang, workload, {"Admitted"});
+  tell(gang, workload, {RecordPhase::kAdmitted});
   return {};
 }
 
@@ -160,7 +160,7 @@ bool KueueRecord::release_pods(const KueueWorkload& workload) {
   for (const auto& [name, pod] : mirror.awaiting(workload.name)) {
     if (pod->released() || pod->host.empty() || !pod->other_gates.empty()) continue;
     if (!pod->refusal.empty()) {
-      to_owner_.tell({"Admitted", "Invalid", pod->refusal},
+      to_owner_.tell(GangStatus::of(RecordPhase::kAdmitted, core::Reason::kInvalid, pod->refusal),
                      {pod->name.namespace_name, {"v1", "Pod", name, pod->uid}}, calls_);
       continue;
     }
@@ -202,7 +202,7 @@ void KueueRecord::write_eviction(const core::WorkloadState& gang, const KueueWor
                                  const WorkloadEviction& eviction) {
   if (!may_write(workload)) return;
   write(workload, evict_request(workload, eviction, shared_.runtime.wall_time()));
-  tell(gang, workload, {"Evicting", eviction.reason, eviction.message});
+  tell(gang, workload, {RecordPhase::kEvicting, eviction.reason, eviction.message});
 }
 
 void KueueRecord::tell(const core::WorkloadState& gang, const KueueWorkload& workload,

@@ -7,21 +7,25 @@ namespace tessera::kubernetes {
 
 namespace {
 
-bool lacks_capacity(const std::string& reason) {
-  return reason == "TopologyFit" || reason == "NodeSelector" || reason == "Affinity" ||
-         reason == "Taint" || reason == "Exclusive" || reason == "Spread" ||
-         reason == "Fragmented" || reason == "NodeHealth";
+bool lacks_capacity(core::Reason reason) {
+  using enum core::Reason;
+  return reason == kTopologyFit || reason == kNodeSelector || reason == kAffinity ||
+         reason == kTaint || reason == kExclusive || reason == kSpread || reason == kFragmented ||
+         reason == kNodeHealth;
 }
 
 /// Such a message changes with the cluster, which is not worth a write to each pod.
-bool has_numbers(const std::string& reason) {
-  return (lacks_capacity(reason) && reason != "NodeHealth") || reason.starts_with("Quota");
+bool has_numbers(core::Reason reason) {
+  using enum core::Reason;
+  return (lacks_capacity(reason) && reason != kNodeHealth) || reason == kQuota ||
+         reason == kQuotaParent;
 }
 
-void set_conditions(const std::vector<const Pod*>& pods, const Trouble& why, bool orders_nodes,
-                    Calls& calls) {
+void set_conditions(const std::vector<const Pod*>& pods, std::string_view reason,
+                    const std::string& why, bool orders_nodes, Calls& calls) {
   constexpr std::size_t kAtOnce = 8, kLongest = 1000;
-  std::string message = why.reason + ": " + why.message;
+  std::string message = std::string(reason) + ": " + why;
+  const bool is_unschedulable = !orders_nodes && lacks_capacity(core::reason_named(reason));
   if (message.size() > kLongest) message.resize(message.rfind(' ', kLongest));
   for (const Pod* pod : pods) {
     if (calls.in_background() >= kAtOnce) return;
@@ -29,8 +33,7 @@ void set_conditions(const std::vector<const Pod*>& pods, const Trouble& why, boo
         !calls.may_send(pod->status_purpose()))
       continue;
     calls.send(pod->status_purpose(),
-               {condition_request(*pod, message, !orders_nodes && lacks_capacity(why.reason),
-                                  calls.runtime().wall_time()),
+               {condition_request(*pod, message, is_unschedulable, calls.runtime().wall_time()),
                 &pod_resource(), pod->name});
   }
 }
@@ -72,8 +75,9 @@ void Notices::assume(const GangRecord& record) {
 }
 
 void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
-  const bool has_other_message = status.message != message_ &&
-                                 (!has_numbers(status.reason) || status.never_fits != never_fits_);
+  const core::Reason reason = core::reason_named(status.reason);
+  const bool has_other_message =
+      status.message != message_ && (!has_numbers(reason) || status.never_fits != never_fits_);
   if (status.reason.empty()) {
     reason_.clear();
   } else if (status.reason != reason_ || has_other_message) {
@@ -85,8 +89,8 @@ void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
       event.reason = reason_ = status.reason;
       event.note = message_ = status.message;
       never_fits_ = status.never_fits;
-      event.warning = never_fits_ || status.phase == "Evicting" || status.reason == "Invalid" ||
-                      status.reason == "Bypassed";
+      event.warning = never_fits_ || status.phase == RecordPhase::kEvicting ||
+                      reason == core::Reason::kInvalid || reason == core::Reason::kBypassed;
       events_.add(std::move(event));
     }
   }
@@ -98,7 +102,7 @@ void Notices::write_conditions(const Members& members, Calls& calls, bool orders
   std::vector<const Pod*> pods;
   pods.reserve(members.size());
   for (const auto& [name, pod] : members) pods.push_back(pod);
-  set_conditions(pods, {reason_, message_}, orders_nodes, calls);
+  set_conditions(pods, reason_, message_, orders_nodes, calls);
 }
 
 void Notices::write_growth_conditions(const SlotTracker& slots, Trouble why, Calls& calls) {
@@ -112,7 +116,7 @@ void Notices::write_growth_conditions(const SlotTracker& slots, Trouble why, Cal
     growth_ = std::move(why);
     next_growth_change_ = calls.now() + 60 * kSecond;
   }
-  set_conditions(pods, growth_, false, calls);
+  set_conditions(pods, core::reason_name(growth_.reason), growth_.message, false, calls);
 }
 
 }  // namespace tessera::kubernetes

@@ -75,7 +75,7 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
 
 void RecordWriter::note_schema(bool sent_restarts, bool sent_lost_node, bool sent_attempt) {
   const GangRecord* stored = current();
-  if (stored == nullptr || stored->phase == "Finished" || stored->term != term_) return;
+  if (stored == nullptr || stored->phase == RecordPhase::kFinished || stored->term != term_) return;
   const auto warn = [](const std::string& lack) {
     server::write_log(server::LogLevel::kWarning,
                       "the installed definition of Gang lacks " + lack +

@@ -3,8 +3,8 @@
 
 #include <tuple>
 
+#include "model/reason.h"
 #include "output/text/preemption_text.h"
-#include "output/text/reason_meaning.h"
 #include "server/api/item.h"
 
 namespace tessera::kubernetes {
@@ -25,7 +25,7 @@ bool has_own_detail(const core::WorkloadState& gang) {
 }
 
 std::string message_of(const core::WorkloadState& gang) {
-  std::string meaning(output::reason_meaning(gang.reason));
+  std::string meaning(core::reason_meaning(gang.reason));
   // The holder of a reservation changes as the queue moves, and may be in another namespace.
   if (gang.message.empty() || gang.reason == core::Reason::kReserved) return meaning;
   if (gang.reason == core::Reason::kInvalid) return gang.message;
@@ -42,8 +42,9 @@ std::optional<GangStatus> WaitingReason::status(const core::WorkloadState& gang,
                                                 Summaries& summaries, Calls& calls,
                                                 const std::string& anti_affinity) {
   if (gang.deactivated)
-    return GangStatus{"Waiting", "Inactive", "spec.active of the Gang is false"};
-  GangStatus status{"Waiting", api::waiting_reason(gang), message_of(gang)};
+    return GangStatus::of(RecordPhase::kWaiting, core::Reason::kInactive,
+                          "spec.active of the Gang is false");
+  GangStatus status{RecordPhase::kWaiting, api::waiting_reason(gang), message_of(gang)};
   if (is_final(gang.reason)) return status;
   // The scheduler sees an anti-affinity as a node affinity, which no end of a pod could change.
   if (!anti_affinity.empty() && gang.message.empty() && gang.reason != core::Reason::kBehindHead) {
@@ -78,7 +79,7 @@ std::optional<GangStatus> WaitingReason::status(const core::WorkloadState& gang,
   status.reason = core::reason_name(numbers_->reason);
   status.never_fits = numbers_->never_fits;
   if (status.never_fits || !has_own_detail(gang))
-    status.message = numbers_->text.empty() ? std::string(output::reason_meaning(numbers_->reason))
+    status.message = numbers_->text.empty() ? std::string(core::reason_meaning(numbers_->reason))
                                             : numbers_->text;
   return status;
 }

@@ -2,6 +2,7 @@
 #include "server/kubernetes/reading/gang_record.h"
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 #include <set>
 
@@ -21,6 +22,14 @@
 
 namespace tessera::kubernetes {
 namespace {
+
+constexpr std::array kPhaseNames = {"", "Waiting", "Admitted", "Evicting", "Finished"};
+
+RecordPhase phase_named(std::string_view name) {
+  const auto* const found = std::find(kPhaseNames.begin(), kPhaseNames.end(), name);
+  return found == kPhaseNames.end() ? RecordPhase::kNone
+                                    : static_cast<RecordPhase>(found - kPhaseNames.begin());
+}
 
 using api::Json;
 using reader::Value;
@@ -113,7 +122,7 @@ GangRecord record_of(Value object) {
                std::string(owner["name"].text()), std::string(owner["uid"].text())};
   out.active = object["spec"]["active"].text() != "false";
   out.has_admission = status["admission"].size() > 0;
-  out.phase = status["phase"].text();
+  out.phase = phase_named(status["phase"].text());
   out.reason = status["reason"].text();
   out.message = status["message"].text();
   out.term = status["term"].integer().value_or(0);
@@ -149,7 +158,9 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
                         std::int64_t term, GangSchema schema, std::int64_t protected_gpus,
                         const ProvisioningAttempt& provisioning) {
   constexpr std::size_t kLongestMessage = 4096;
-  Json out{{"phase", status.phase}, {"pods", gang.workload->total_pods()}, {"term", term}};
+  Json out{{"phase", kPhaseNames.at(static_cast<std::size_t>(status.phase))},
+           {"pods", gang.workload->total_pods()},
+           {"term", term}};
   if (!gang.workload->queue.empty()) out["queue"] = gang.workload->queue;
   if (!status.reason.empty()) out["reason"] = status.reason;
   if (!status.message.empty()) out["message"] = status.message.substr(0, kLongestMessage);
@@ -261,7 +272,7 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
           (admission ? status["admission"]["admittedAt"] : requeue["queuedAt"]).text())
           .value_or(INT64_MIN);
   out.shed = admission_in(requeue["shed"]);
-  out.evicting = record.phase == "Evicting";
+  out.evicting = record.phase == RecordPhase::kEvicting;
   out.reason = eviction_named(record.reason);
   out.requeues = std::clamp<std::int64_t>(requeue["count"].integer().value_or(0), 0, INT32_MAX);
   out.requeue_at = ingest::parse_timestamp(requeue["requeueAt"].text()).value_or(INT64_MIN);

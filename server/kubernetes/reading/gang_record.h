@@ -16,6 +16,9 @@
 
 namespace tessera::kubernetes {
 
+/// This is status.phase. kNone stands for a Gang without a status.
+enum class RecordPhase : std::uint8_t { kNone, kWaiting, kAdmitted, kEvicting, kFinished };
+
 /// A Gang as it was read.
 struct GangRecord {
   std::string uid, version;
@@ -23,7 +26,8 @@ struct GangRecord {
   std::string status;    // as status_text() would write it
   core::Origin owner;    // the first
   bool active = true, has_admission = false;
-  std::string phase, reason, message, cluster_queue;
+  RecordPhase phase = RecordPhase::kNone;
+  std::string reason, message, cluster_queue;
   std::set<std::string> flavors;  // These are the flavors_text() of its assignments.
   std::string usage;              // This joins the resourceUsage of its assignments.
   std::string ready;
@@ -45,7 +49,8 @@ inline Name record_name(const core::Workload& workload) {
 }
 
 struct GangStatus {
-  std::string phase, reason = {}, message = {};
+  RecordPhase phase = RecordPhase::kNone;
+  std::string reason = {}, message = {};              // The reason can also be that of an eviction.
   std::shared_ptr<const std::string> admission = {};  // admission_text(), or null
   std::int64_t racks = 0, ready = 0;
   core::GangProgress progress = {};
@@ -53,6 +58,16 @@ struct GangStatus {
   bool never_fits = false;   // The message says so.
   std::string profile = {};  // This is Summary::profile.
 
+  static GangStatus of(RecordPhase phase, core::Reason reason, std::string message) {
+    GangStatus status;
+    status.set(phase, reason, std::move(message));
+    return status;
+  }
+  void set(RecordPhase new_phase, core::Reason why, std::string text) {
+    phase = new_phase;
+    reason = why == core::Reason::kNone ? "" : core::reason_name(why);
+    message = std::move(text);
+  }
   bool has_restarts() const {
     return admission && (progress.since(core::Wait::kRestart) != 0 || progress.restart_time > 0);
   }

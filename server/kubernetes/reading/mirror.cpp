@@ -536,7 +536,7 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
             : nullptr;
     job.escaped = job.managed = old != nullptr
                                     ? old->escaped || (old->suspended && old->managed && job.queued)
-                                    : gang != nullptr && gang->phase != "Finished";
+                                    : gang != nullptr && gang->phase != RecordPhase::kFinished;
   }
   // A subgroup that is removed loses its slots at once, like a job that is deleted.
   const bool may_lose_slots = old == nullptr || (job.is_kai_group() && old->version != job.version);

@@ -232,7 +232,7 @@ TEST(GangRecord, GivesANewLeaderWhatWasBooked) {
   gang.requeue_at = served.now;
   gang.avoid = {"n7"};
   const kubernetes::GangStatus shown{
-      "Evicting", "BindTimeout", "a\n\"b\"",
+      kubernetes::RecordPhase::kEvicting, "BindTimeout", "a\n\"b\"",
       std::make_shared<std::string>(kubernetes::admission_text(gang, {})), 1};
   const std::string status = with_admission(shown, status_text(gang, shown, 4));
   const std::string text =
