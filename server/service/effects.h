@@ -2,7 +2,7 @@
 // Effects: tells the outside that a gang was admitted, is evicted or has ended
 // (docs/guide/server.md).
 //
-// Each gang with an open effect has an actor, the only kind of per-gang actor. It delivers one
+// Each gang with an open effect has an actor. It delivers one
 // effect at a time, in order, and tries again after 1 s, then twice as long each time, up to 5
 // minutes. It reports each outcome, which becomes an input of the gang's lifecycle. An effect comes
 // at least once. A failing effect delays only admissions to the nodes of its gang. Any thread.

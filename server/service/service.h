@@ -15,28 +15,14 @@
 #include <vector>
 
 #include "server/journal/journal.h"
-#include "server/service/courier.h"
 #include "server/service/intake.h"
-#include "server/service/liveness.h"
 #include "server/service/metrics.h"
 #include "server/service/overview.h"
+#include "server/service/service_options.h"
 #include "server/service/survey.h"
 #include "server/service/watch_cache.h"
 
 namespace tessera::server {
-
-struct ServiceOptions {
-  std::string version;
-  Courier courier = {};                         // needed if there are effects
-  std::function<void()> on_change = {};         // the catalogue has moved on
-  std::function<void(Commit&)> on_commit = {};  // it is durable; its gangs and seats may be taken
-  std::shared_ptr<Liveness> liveness = std::make_shared<Liveness>();
-  /// For tests: see Committer::Listener::at().
-  std::function<void(const char* point)> failpoint = {};
-  /// A planted bug, which the crash test must find: clients are answered before the commit.
-  bool answers_early = false;
-  bool allows_load_test = false;  // also beside real work
-};
 
 class Service {
  public:

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/service/intake_actor.h"
+
+#include <utility>
+
+#include "server/http/clocks.h"
+#include "server/service/log.h"
+#include "topology/text/wording.h"
+
+namespace tessera::server {
+
+Result<Parcel> IntakeActor::start(std::unique_ptr<Scheduler> scheduler, std::uint64_t rows,
+                                  const Setup& setup) {
+  intake_.emplace(std::move(scheduler), rows, shared_.arrivals);
+  return configure(setup, *shared_.settings.get()).map([this] {
+    return intake_->end_turn(shared_.clock.now(), Intake::Save::kNo);
+  });
+}
+
+void IntakeActor::start_ticks() {
+  worker_.post([this] { plan_tick(); });
+}
+
+Result<void> IntakeActor::configure(const Setup& setup, const config::ServerSettings& settings) {
+  const Liveness::Turn turn(*shared_.options.liveness);
+  const std::size_t open = intake_->open_effects();
+  return intake_->configure(setup, settings, shared_.clock.now()).map([&] {
+    if (open > 0 && !setup.effects)
+      write_log(LogLevel::kWarning,
+                "effects.url is not set, so " +
+                    counted(static_cast<std::int64_t>(open), "open effect is", "open effects are") +
+                    " given up");
+  });
+}
+
+void IntakeActor::in_turn(std::function<void(Intake&)> call) {
+  worker_.post([this, call = std::move(call)] {
+    if (stopped_) return;
+    if (!std::exchange(turn_open_, true)) {
+      turn_began_ = steady_nanoseconds();
+      worker_.post([this] { end_turn(shared_.saves ? Intake::Save::kNo : Intake::Save::kIfDue); });
+    }
+    const Liveness::Turn turn(*shared_.options.liveness);
+    call(*intake_);
+  });
+}
+
+void IntakeActor::save() {
+  worker_.post([this] {
+    turn_began_ = steady_nanoseconds();
+    end_turn(Intake::Save::kAlways);
+  });
+}
+
+void IntakeActor::reload(const Setup& setup, const config::ServerSettings& settings) {
+  worker_.run([&] {
+    turn_began_ = steady_nanoseconds();
+    end_turn(Intake::Save::kNo);
+    shared_.reloaded = configure(setup, settings).has_value();
+    end_turn(Intake::Save::kNo);
+  });
+}
+
+void IntakeActor::stop() {
+  worker_.run([this] {
+    turn_began_ = steady_nanoseconds();
+    end_turn(Intake::Save::kNo);
+    end_turn(Intake::Save::kIfChanged);
+    stopped_ = true;
+  });
+}
+
+void IntakeActor::end_turn(Intake::Save save) {
+  if (stopped_) return;
+  const Liveness::Turn turn(*shared_.options.liveness);
+  turn_open_ = false;
+  Parcel parcel = intake_->end_turn(shared_.clock.now(), save);
+  plan_tick();
+  if (!parcel.commit.rows.empty())
+    shared_.metrics.time(Metrics::Timed::kCycle, steady_nanoseconds() - turn_began_);
+  if (parcel.commit.rows.empty() && parcel.replies.empty() && !parcel.snapshot) return;
+  if (parcel.snapshot) shared_.saves = true;
+  if (shared_.options.answers_early) {
+    for (const Reply& reply : std::exchange(parcel.replies, {})) reply(true);
+  }
+  deliver_(std::move(parcel));
+}
+
+/// An idle server wakes once a second, and more often only when a deadline is near.
+void IntakeActor::plan_tick() {
+  constexpr std::int64_t kTick = config::kNanosPerSecond / 10;  // Deadlines are this exact.
+  const std::int64_t now = shared_.clock.now();
+  const std::int64_t delay =
+      std::clamp(intake_->next_deadline(), now + kTick, now + config::kNanosPerSecond) - now;
+  const std::int64_t due = steady_nanoseconds() + delay;
+  if (due + kTick > tick_due_) return;
+  tick_due_ = due;
+  worker_.post_after(delay, [this, due] {
+    if (due != tick_due_) return;
+    tick_due_ = INT64_MAX;
+    shared_.writable ? in_turn([](Intake&) {}) : plan_tick();
+  });
+}
+
+}  // namespace tessera::server
