@@ -14,7 +14,7 @@
 #include "config/view.h"
 #include "model/codec/record_text.h"
 #include "model/input.h"
-#include "server/service/watch_cache.h"
+#include "server/views/watch_cache.h"
 
 namespace tessera::app {
 namespace {

@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "actors/planner/sharing.h"
+#include "actors/planner/evaluation/sharing.h"
 #include "actors/preemption/displacement.h"
 #include "app/client/live_cluster.h"
 #include "app/client/saved_state.h"

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/planner/as_planned.h"
+#include "actors/planner/evaluation/as_planned.h"
 #include "actors/planner/planner_state.h"
 #include "bench/rows.h"
 #include "bench/world.h"

@@ -11,7 +11,8 @@ namespace tessera::core {
 
 using DomainNames = std::set<Symbol, topology::ByText>;
 
-/// What becomes of the levels that a gang has from a ComputeDomain (actors/planner/as_planned.h).
+/// What becomes of the levels that a gang has from a ComputeDomain
+/// (actors/planner/evaluation/as_planned.h).
 enum class DomainLevels : std::uint8_t { kRequired, kPreferred, kNone };
 
 /// Returns the NVLink level of the first topology that has one.

@@ -43,7 +43,8 @@ struct Workload {
   std::int64_t made = INT64_MIN;     // metadata.creationTimestamp; INT64_MIN: absent
   solver::Gang gang;
   /// The ComputeDomain from which the preferred levels of the gang come. The planner requires them
-  /// where the cluster allows it (actors/planner/as_planned.h). Empty: the levels are the user's.
+  /// where the cluster allows it (actors/planner/evaluation/as_planned.h). Empty: the levels are
+  /// the user's.
   std::string compute_domain;
   /// "namespace/name" of the ComputeDomain that its pods claim, if they claim exactly one. Gangs
   /// with the same value should share an NVLink domain.

@@ -60,9 +60,9 @@ tessera_tests(ingest LINK tessera_test_support
   ingest/devices+ingest/link+ingest/slurm+ingest/tables+ingest/load output/text+output/json+output/views)
 tessera_tests(actors LINK tessera_test_support tessera_simulate
   FOLDERS actors/capacity+actors/quota+actors/queues+actors/gangs+actors/cache
-  actors/flavors+actors/planner+actors/cycle+actors/preemption+actors/timeline actors/explain+actors/engine)
+  actors/flavors+actors/planner+actors/planner/policies+actors/cycle+actors/preemption+actors/timeline actors/explain+actors/engine)
 tessera_tests(runtime FOLDERS actors/runtime LINK tessera_engine_test_support)
-tessera_tests(server FOLDERS server/scheduler server/journal+server/objects+server/service+server/http+server/kubernetes
+tessera_tests(server FOLDERS server/scheduler server/journal+server/objects+server/service+server/views+server/http+server/kubernetes
   LINK tessera_engine_test_support tessera_server tessera_malloc PkgConfig::SQLITE)
 folder_sources(cluster_model server/simulation)
 add_library(tessera_cluster_model STATIC ${cluster_model})
@@ -73,7 +73,8 @@ tessera_tests(simulation FOLDERS server/simulation/checks LINK tessera_cluster_m
 # would else take a second copy from the libraries.
 # A sanitizer has nothing to find there that it does not find in the folders themselves.
 if(NOT TESSERA_SANITIZE)
-  folder_sources(planted_sources ../actors/capacity+../actors/quota+../actors/planner+../actors/cycle ../actors/runtime)
+  set(planner ../actors/planner+../actors/planner/evaluation+../actors/planner/policies+../actors/planner/repair)
+  folder_sources(planted_sources ../actors/capacity+../actors/quota+${planner}+../actors/cycle ../actors/runtime)
   add_library(tessera_planted OBJECT ${planted_sources})
   set_target_properties(tessera_planted PROPERTIES UNITY_BUILD_MODE GROUP)
   target_compile_definitions(tessera_planted PUBLIC TESSERA_PLANTED_BUGS)

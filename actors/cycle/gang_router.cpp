@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "actors/capacity/planted_bug.h"
-#include "actors/planner/sharing.h"
+#include "actors/planner/evaluation/sharing.h"
 #include "actors/queues/admission_checks.h"
 #include "model/held_at_start.h"
 

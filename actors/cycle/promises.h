@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/gangs/gang_table.h"
-#include "actors/planner/preemption_state.h"
+#include "actors/planner/evaluation/preemption_state.h"
 #include "actors/queues/window.h"
 
 namespace tessera::core {

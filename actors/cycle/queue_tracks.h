@@ -13,7 +13,7 @@
 #include <span>
 #include <vector>
 
-#include "actors/planner/plan.h"
+#include "actors/planner/evaluation/plan.h"
 #include "actors/queues/definitions.h"
 #include "actors/queues/window.h"
 

@@ -6,8 +6,8 @@
 
 #include "actors/explain/broken_gangs.h"
 #include "actors/explain/never.h"
-#include "actors/planner/growth.h"
-#include "actors/planner/refit.h"
+#include "actors/planner/evaluation/refit.h"
+#include "actors/planner/policies/growth.h"
 #include "actors/queues/admission_checks.h"
 #include "model/resize.h"
 #include "model/wants_more.h"

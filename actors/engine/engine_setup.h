@@ -9,7 +9,7 @@
 #include <cstdint>
 
 #include "actors/cycle/cycle_limits.h"
-#include "actors/planner/engine_options.h"
+#include "actors/planner/evaluation/engine_options.h"
 #include "config/settings.h"
 
 namespace tessera::core {

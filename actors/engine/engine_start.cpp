@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/explain/never.h"
-#include "actors/planner/as_planned.h"
+#include "actors/planner/evaluation/as_planned.h"
 #include "actors/queues/admission_checks.h"
 
 namespace tessera::core {

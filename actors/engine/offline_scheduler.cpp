@@ -20,7 +20,7 @@
 #include "actors/explain/tree_evidence.h"
 #include "actors/feasibility/counted_pods.h"
 #include "actors/feasibility/held_parts.h"
-#include "actors/planner/as_planned.h"
+#include "actors/planner/evaluation/as_planned.h"
 #include "actors/queues/shape.h"
 #include "model/held_at_start.h"
 

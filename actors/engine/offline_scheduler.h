@@ -20,7 +20,7 @@
 #include "actors/engine/live_inventory.h"
 #include "actors/explain/cluster_view.h"
 #include "actors/explain/evidence.h"
-#include "actors/planner/engine_options.h"
+#include "actors/planner/evaluation/engine_options.h"
 #include "model/decision.h"
 #include "model/inventory.h"
 #include "model/replacement.h"

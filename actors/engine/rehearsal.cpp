@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "actors/planner/sharing.h"
-#include "actors/planner/use_order.h"
+#include "actors/planner/evaluation/sharing.h"
+#include "actors/planner/policies/use_order.h"
 
 namespace tessera::core {
 namespace {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "actors/planner/as_planned.h"
-#include "actors/planner/refit.h"
+#include "actors/planner/evaluation/as_planned.h"
+#include "actors/planner/evaluation/refit.h"
 #include "actors/queues/admission_checks.h"
 
 namespace tessera::core {

@@ -5,8 +5,8 @@
 #include <unordered_map>
 
 #include "actors/fair_use/use_tracker.h"
-#include "actors/planner/sharing.h"
-#include "actors/planner/use_order.h"
+#include "actors/planner/evaluation/sharing.h"
+#include "actors/planner/policies/use_order.h"
 #include "config/server_settings.h"
 
 namespace tessera::core {

@@ -6,7 +6,7 @@
 #include <span>
 
 #include "actors/explain/evidence.h"
-#include "actors/planner/plan.h"
+#include "actors/planner/evaluation/plan.h"
 
 namespace tessera::core {
 

@@ -14,7 +14,7 @@
 #include <string>
 
 #include "actors/cache/cluster_cache.h"
-#include "actors/planner/planner.h"
+#include "actors/planner/evaluation/planner.h"
 
 namespace tessera::core {
 

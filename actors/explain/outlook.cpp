@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/planner/as_planned.h"
+#include "actors/planner/evaluation/as_planned.h"
 
 namespace tessera::core {
 

@@ -6,7 +6,7 @@
 
 #include "actors/explain/cluster_view.h"
 #include "actors/explain/evidence.h"
-#include "actors/planner/backfill.h"
+#include "actors/planner/policies/backfill.h"
 
 namespace tessera::core {
 

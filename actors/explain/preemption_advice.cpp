@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/explain/preemption_advice.h"
 
-#include "actors/planner/as_planned.h"
-#include "actors/planner/backfill.h"
-#include "actors/planner/nomination.h"
-#include "actors/planner/patience.h"
+#include "actors/planner/evaluation/as_planned.h"
+#include "actors/planner/policies/backfill.h"
+#include "actors/planner/policies/nomination.h"
+#include "actors/planner/policies/patience.h"
 #include "actors/preemption/displacement.h"
 #include "topology/text/wording.h"
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "actors/explain/evidence.h"
-#include "actors/planner/plan.h"
+#include "actors/planner/evaluation/plan.h"
 
 namespace tessera::core {
 

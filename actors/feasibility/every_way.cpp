@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/feasibility/unit_room.h"
-#include "actors/planner/plan.h"
+#include "actors/planner/evaluation/plan.h"
 #include "solver/counting/counts.h"
 #include "solver/search/group_domains.h"
 #include "solver/search/place.h"

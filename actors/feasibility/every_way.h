@@ -10,7 +10,7 @@
 
 #include <cstdint>
 
-#include "actors/planner/planner.h"
+#include "actors/planner/evaluation/planner.h"
 
 namespace tessera::core {
 

@@ -10,7 +10,7 @@
 #include <unordered_map>
 
 #include "actors/cache/cluster_cache.h"
-#include "actors/planner/planner.h"
+#include "actors/planner/evaluation/planner.h"
 #include "actors/queues/directory.h"
 
 namespace tessera::core {

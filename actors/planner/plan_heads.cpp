@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/planner/sharing.h"
+#include "actors/planner/evaluation/sharing.h"
 
 namespace tessera::core {
 

@@ -9,8 +9,8 @@
 #include <queue>
 #include <vector>
 
-#include "actors/planner/fair_order.h"
-#include "actors/planner/use_order.h"
+#include "actors/planner/policies/fair_order.h"
+#include "actors/planner/policies/use_order.h"
 
 namespace tessera::core {
 

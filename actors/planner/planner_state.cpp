@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "actors/capacity/state_hash.h"
-#include "actors/planner/promised.h"
-#include "actors/planner/repair_plan.h"
+#include "actors/planner/policies/promised.h"
+#include "actors/planner/repair/repair_plan.h"
 #include "actors/planner/rounds.h"
 #include "actors/planner/sequential_plan.h"
 #include "actors/planner/wakeups.h"

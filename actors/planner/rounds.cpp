@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/planner/as_planned.h"
-#include "actors/planner/fair_order.h"
-#include "actors/planner/growth.h"
-#include "actors/planner/nomination.h"
-#include "actors/planner/promised.h"
-#include "actors/planner/sharing.h"
-#include "actors/planner/use_order.h"
+#include "actors/planner/evaluation/as_planned.h"
+#include "actors/planner/evaluation/sharing.h"
+#include "actors/planner/policies/fair_order.h"
+#include "actors/planner/policies/growth.h"
+#include "actors/planner/policies/nomination.h"
+#include "actors/planner/policies/promised.h"
+#include "actors/planner/policies/use_order.h"
 
 namespace tessera::core {
 namespace {

@@ -6,15 +6,15 @@
 #include <tuple>
 
 #include "actors/fair_use/use_tracker.h"
-#include "actors/planner/as_planned.h"
-#include "actors/planner/backfill.h"
-#include "actors/planner/growth.h"
-#include "actors/planner/nomination.h"
-#include "actors/planner/patience.h"
+#include "actors/planner/evaluation/as_planned.h"
+#include "actors/planner/evaluation/shared_domain.h"
 #include "actors/planner/plan_heads.h"
-#include "actors/planner/promised.h"
-#include "actors/planner/repair_plan.h"
-#include "actors/planner/shared_domain.h"
+#include "actors/planner/policies/backfill.h"
+#include "actors/planner/policies/growth.h"
+#include "actors/planner/policies/nomination.h"
+#include "actors/planner/policies/patience.h"
+#include "actors/planner/policies/promised.h"
+#include "actors/planner/repair/repair_plan.h"
 
 namespace tessera::core {
 namespace {

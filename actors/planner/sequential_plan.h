@@ -9,7 +9,7 @@
 
 #include <vector>
 
-#include "actors/planner/plan.h"
+#include "actors/planner/evaluation/plan.h"
 
 namespace tessera::core {
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "actors/planner/as_planned.h"
-#include "actors/planner/preemptor.h"
+#include "actors/planner/evaluation/as_planned.h"
+#include "actors/planner/policies/preemptor.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::core {

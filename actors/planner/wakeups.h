@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "actors/planner/plan.h"
+#include "actors/planner/evaluation/plan.h"
 
 namespace tessera::core {
 

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "model/delegation.h"
-#include "server/service/queue_usage.h"
+#include "server/views/queue_usage.h"
 #include "topology/nodes/quantity.h"
 
 namespace tessera::app {

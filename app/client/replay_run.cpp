@@ -10,7 +10,7 @@
 #include "server/api/item_table.h"
 #include "server/scheduler/replay.h"
 #include "server/service/engines.h"
-#include "server/service/watch_cache.h"
+#include "server/views/watch_cache.h"
 #include "topology/text/wording.h"
 
 namespace tessera::app {

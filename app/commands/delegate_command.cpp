@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "actors/planner/sharing.h"
+#include "actors/planner/evaluation/sharing.h"
 #include "app/commands.h"
 #include "app/commands/verb_flags.h"
 #include "app/console/command_error.h"

@@ -22,7 +22,7 @@
 #include "output/text/state_text.h"
 #include "server/http/clocks.h"
 #include "server/kubernetes/reading/gang_record.h"
-#include "server/service/summary.h"
+#include "server/views/summary.h"
 #include "topology/text/printable.h"
 
 namespace tessera::app {

@@ -11,7 +11,7 @@
 #include "ingest/fields/timestamp.h"
 #include "server/api/item_table.h"
 #include "server/scheduler/row_bodies.h"
-#include "server/service/watch_cache.h"
+#include "server/views/watch_cache.h"
 #include "topology/text/printable.h"
 #include "topology/text/wording.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/gangs/gang_rules.h"
+#include "actors/slots/gang_rules.h"
 
 namespace tessera::core {
 namespace {

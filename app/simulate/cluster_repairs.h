@@ -11,8 +11,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/gangs/deadlines.h"
-#include "actors/gangs/slot_review.h"
+#include "actors/slots/deadlines.h"
+#include "actors/slots/slot_review.h"
 #include "app/simulate/simulation_result.h"
 #include "model/cycle_record.h"
 

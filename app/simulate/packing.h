@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "actors/explain/cluster_view.h"
-#include "actors/planner/engine_options.h"
+#include "actors/planner/evaluation/engine_options.h"
 #include "output/html/report.h"
 
 namespace tessera::app {

@@ -11,7 +11,7 @@
 
 #include "server/api/selector.h"
 #include "server/http/message.h"
-#include "server/service/survey.h"
+#include "server/views/survey.h"
 
 namespace tessera::server {
 

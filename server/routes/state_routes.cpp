@@ -13,7 +13,7 @@
 #include "server/api/item_table.h"
 #include "server/http/clocks.h"
 #include "server/scheduler/row_bodies.h"
-#include "server/service/survey.h"
+#include "server/views/survey.h"
 #include "topology/text/wording.h"
 
 namespace tessera::server {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "server/api/write.h"
-#include "server/service/watch_cache.h"
+#include "server/views/watch_cache.h"
 
 namespace tessera::server {
 

@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
-#include "server/service/overview.h"
-#include "server/service/server_clock.h"
-#include "server/service/survey.h"
 #include "server/service/worker.h"
+#include "server/views/overview.h"
+#include "server/views/server_clock.h"
+#include "server/views/survey.h"
 
 namespace tessera::server {
 

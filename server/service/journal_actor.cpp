@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "actors/planner/sharing.h"
+#include "actors/planner/evaluation/sharing.h"
 #include "actors/preemption/displacement.h"
 #include "server/http/clocks.h"
 #include "server/service/log.h"

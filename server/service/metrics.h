@@ -15,8 +15,8 @@
 
 #include "model/engine_counters.h"
 #include "server/scheduler/life_event.h"
-#include "server/service/queue_usage.h"
-#include "server/service/survey.h"
+#include "server/views/queue_usage.h"
+#include "server/views/survey.h"
 
 namespace tessera::server {
 

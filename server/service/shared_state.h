@@ -7,9 +7,9 @@
 
 #include "server/service/arrivals.h"
 #include "server/service/metrics.h"
-#include "server/service/server_clock.h"
 #include "server/service/service_options.h"
-#include "server/service/watch_cache.h"
+#include "server/views/server_clock.h"
+#include "server/views/watch_cache.h"
 
 namespace tessera::server {
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // tree_of_gang(): a gang tree as the problem that its search solves.
 //
-// Made by the planner for each decision on a gang tree (actors/planner/tree_placing.h). Pure. Each
-// group becomes a TreeGroup whose level is the finest of what it asks for: its required level, the
-// domain that it owns, the spread of its parent. Constraints in two topologies become two groups,
-// one inside the other. Slices, and the parts of a balanced group, become child groups. What runs
-// and what the gang holds already counts towards every minimum.
+// Made by the planner for each decision on a gang tree (actors/planner/evaluation/tree_placing.h).
+// Pure. Each group becomes a TreeGroup whose level is the finest of what it asks for: its required
+// level, the domain that it owns, the spread of its parent. Constraints in two topologies become
+// two groups, one inside the other. Slices, and the parts of a balanced group, become child groups.
+// What runs and what the gang holds already counts towards every minimum.
 #pragma once
 
 #include <cstdint>

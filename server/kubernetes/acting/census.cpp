@@ -5,7 +5,7 @@
 #include <set>
 
 #include "actors/capacity/cluster.h"
-#include "actors/gangs/gang_rules.h"
+#include "actors/slots/gang_rules.h"
 #include "ingest/kinds/registry.h"
 #include "topology/nodes/locks.h"
 

@@ -3,7 +3,7 @@
 // of deadlines apply to it. These functions are pure.
 #pragma once
 
-#include "actors/gangs/deadlines.h"
+#include "actors/slots/deadlines.h"
 #include "server/kubernetes/acting/slot_tracker.h"
 
 namespace tessera::kubernetes {

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "actors/gangs/gang_rules.h"
+#include "actors/slots/gang_rules.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/pod_flavors.h"
 #include "ingest/workloads/workload_admission.h"

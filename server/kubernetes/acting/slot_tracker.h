@@ -5,7 +5,7 @@
 
 #include <unordered_set>
 
-#include "actors/gangs/slot_review.h"
+#include "actors/slots/slot_review.h"
 #include "server/kubernetes/acting/gang_facts.h"
 #include "server/kubernetes/acting/pod_room.h"
 

@@ -2,7 +2,7 @@
 #include "server/kubernetes/acting/supervisor.h"
 
 #include "actors/capacity/state_hash.h"
-#include "actors/gangs/gang_rules.h"
+#include "actors/slots/gang_rules.h"
 #include "server/kubernetes/acting/gang_messages.h"
 #include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/reading/admission_record.h"

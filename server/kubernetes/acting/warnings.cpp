@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/warnings.h"
 
-#include "actors/planner/sharing.h"
+#include "actors/planner/evaluation/sharing.h"
 #include "model/delegation.h"
 
 namespace tessera::kubernetes {

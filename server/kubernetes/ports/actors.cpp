@@ -15,8 +15,8 @@
 #include <random>
 #include <unordered_set>
 
-#include "server/service/watch_cache.h"
 #include "server/service/worker.h"
+#include "server/views/watch_cache.h"
 #include "topology/cores.h"
 #include "topology/thread_probe.h"
 

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "server/service/intake.h"
-#include "server/service/summary.h"
+#include "server/views/summary.h"
 
 namespace tessera::kubernetes {
 

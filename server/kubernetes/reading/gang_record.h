@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/gangs/deadlines.h"
+#include "actors/slots/deadlines.h"
 #include "model/gang_order.h"
 #include "server/kubernetes/ports/api_client.h"
 #include "server/kubernetes/ports/resource.h"

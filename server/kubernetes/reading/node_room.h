@@ -6,7 +6,7 @@
 #include <set>
 #include <unordered_map>
 
-#include "actors/gangs/gang_view.h"
+#include "actors/slots/gang_view.h"
 #include "config/settings.h"
 #include "ingest/devices/device_index.h"
 #include "ingest/objects/read_context.h"

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <random>
 
-#include "server/service/survey.h"
+#include "server/views/survey.h"
 #include "tests/server/scheduler/served.h"
 #include "tests/server/scheduler/served_story.h"
 #include "tests/support/engine_story.h"

@@ -10,9 +10,9 @@
 #include <random>
 #include <sstream>
 
-#include "server/service/queue_usage.h"
-#include "server/service/roster.h"
-#include "server/service/survey.h"
+#include "server/views/queue_usage.h"
+#include "server/views/roster.h"
+#include "server/views/survey.h"
 #include "tests/server/scheduler/served.h"
 
 namespace tessera::test {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "server/scheduler/scheduler.h"
-#include "server/service/watch_cache.h"
+#include "server/views/watch_cache.h"
 
 namespace tessera::test {
 

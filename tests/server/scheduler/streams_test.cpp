@@ -11,7 +11,7 @@
 #include "output/json/placed_assignment.h"
 #include "server/objects/gang_update.h"
 #include "server/scheduler/replay.h"
-#include "server/service/survey.h"
+#include "server/views/survey.h"
 #include "tests/server/scheduler/served.h"
 #include "tests/support/soak.h"
 

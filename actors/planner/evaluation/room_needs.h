@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// The room without which a waiting gang cannot start, whatever flavors and counts it gets.
+#pragma once
+
+#include <vector>
+
+#include "actors/planner/evaluation/plan.h"
+
+namespace tessera::core {
+
+/// Returns the need of the gang's largest pod set on each flavor of its queue. One of them must be
+/// met. The result is empty if the gang may start without any.
+std::vector<RoomNeed> room_needs(const Workload& workload, const PlanQueue& queue,
+                                 const PlanContext& context);
+
+}  // namespace tessera::core

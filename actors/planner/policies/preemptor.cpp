@@ -1,0 +1,617 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/planner/policies/preemptor.h"
+
+#include <algorithm>
+
+#include "actors/planner/evaluation/as_planned.h"
+#include "actors/planner/evaluation/room_needs.h"
+#include "actors/planner/evaluation/sharing.h"
+#include "actors/planner/policies/backfill.h"
+#include "actors/preemption/displacement.h"
+#include "model/surplus.h"
+#include "solver/lowering/tree_members.h"
+
+namespace tessera::core {
+namespace {
+
+const PreemptionState& state_in(const PlanContext& context) {
+  static const PreemptionState kNothing;
+  return context.preemptions == nullptr ? kNothing : *context.preemptions;
+}
+
+/// A preemptor may have to evict from its own queue before it can reclaim. If withdrawing the new
+/// admissions frees enough, it starts at once by borrowing, and that eviction would be in vain.
+void spare_running_gangs(const NewAdmissions& recent, Overlay& overlay, Chosen& chosen) {
+  std::vector<Candidate> unstarted = chosen.victims;
+  std::erase_if(unstarted, [&](const Candidate& each) {
+    return !recent.has_admitted(each.holder->admitted.gang);
+  });
+  if (unstarted.empty() || unstarted.size() == chosen.victims.size()) return;
+  for (Candidate& each : unstarted) overlay.take_off(each);
+  const bool is_enough = overlay.fits(true);
+  overlay.restore_all();
+  if (is_enough) chosen = {std::move(unstarted), chosen.bounded, true};
+}
+
+}  // namespace
+
+std::int64_t gpus_of(const solver::Gang& gang, std::span<const std::int64_t> counts) {
+  std::int64_t gpus = 0;
+  for (std::size_t p = 0; p < counts.size(); ++p) {
+    const std::int64_t each = gang.pod_sets[p].request.get(topology::gpu_resource());
+    gpus = topology::saturating_add(gpus, topology::saturating_mul(each, counts[p]));
+  }
+  return gpus;
+}
+
+Demand Preemptor::demand_of(const Workload& workload, const PlanQueue& queue,
+                            const PodSetDecisions& pod_sets) const {
+  Demand demand{&workload, *queue.quota, quota_use_of(pod_sets, books().ledger(), *queue.quota)};
+  for (std::size_t p = 0; p < pod_sets.size(); ++p) {
+    const auto flavor = find_flavor(context_.definitions->flavors, pod_sets[p].topology_flavor);
+    if (!flavor || pod_sets[p].count <= demand.pods) continue;
+    demand.view = books().cluster().view(*flavor, pod_sets[p].open);
+    demand.pod_set = p;
+    demand.pods = pod_sets[p].count;
+  }
+  return demand;
+}
+
+Preemptor::Preemptor(const PlanContext& context)
+    : context_(context), fair_shares_(books().ledger()), shedding_(state_in(context).shedding) {
+  // The requests of the queues are those from before the plan, so their usage must be too.
+  if (context.options->profile.kai_actions == 0) return;
+  kai_shares();
+  for (const auto& [gang, promised] : state_in(context).promises) {
+    if (!promised.workload->is_preemptible()) guaranteed_[gang] = promised.promise;
+  }
+}
+
+/// Kueue does not read the field.
+bool Preemptor::is_forbidden(const Workload& workload) const {
+  if (workload.status.spares_others) return true;
+  return workload.never_preempts && context_.options->profile.victims != config::Victims::kKueue;
+}
+
+bool Preemptor::may_preempt(const PlanQueue& queue) const {
+  if (context_.options->ignore_quota) return false;
+  if (displaces()) return queue.quota.has_value();
+  return queue.is_kai ? (context_.options->profile.kai_actions & ~config::kAllocate) != 0
+                      : queue.preemption.any();
+}
+
+bool Preemptor::may_displace(const Workload& workload, const PlanQueue& queue) const {
+  return queue.quota && !context_.options->ignore_quota &&
+         core::may_displace(workload, context_.options->profile.protected_gpus);
+}
+
+/// Kueue's rules take gangs of another queue only while that queue borrows.
+Evictable Preemptor::evictable_by(const Workload& workload, const PlanQueue& queue) {
+  using Whom = PreemptionPolicy::Whom;
+  const Ledger& ledger = books().ledger();
+  Evictable evictable{{}, {}, displaces()};
+  const auto add = [&](QuotaNode node, Whom whom) {
+    if (whom == Whom::kNever || is_forbidden(workload)) return;
+    evictable.queues.emplace_back(
+        node, whom == Whom::kAny ? INT64_MAX
+                                 : topology::saturating_sub(workload.priority,
+                                                            whom == Whom::kLowerPriority ? 1 : 0));
+  };
+  const PreemptionPolicy policy = displaces() ? PreemptionPolicy() : queue.preemption;
+  for (std::size_t q = 0; displaces() && q < context_.definitions->queues.size(); ++q) {
+    if (const std::optional<QuotaNode> node = context_.definitions->queues[q]->quota)
+      evictable.queues.emplace_back(*node, workload.priority);
+  }
+  add(*queue.quota, policy.within_queue);
+  for (std::vector open{ledger.root(*queue.quota)};
+       policy.within_cohort != Whom::kNever && !open.empty();) {
+    const QuotaNode node = open.back();
+    open.pop_back();
+    open.insert(open.end(), ledger.children(node).begin(), ledger.children(node).end());
+    bool borrows = false;
+    ledger.for_each_borrowed(node, [&](QuotaColumn, std::int64_t) { borrows = true; });
+    if (borrows && node != queue.quota) add(node, policy.within_cohort);
+  }
+  std::sort(evictable.queues.begin(), evictable.queues.end());
+  for (const GangId gang : claimed()) {
+    const Admitted& held = context_.worlds->live().at(gang);
+    const QuotaNode own = ledger.queue(held.admission->cluster_queue).value_or(Occupants::kNoQueue);
+    const bool is_protected =
+        held.workload->has_protected_size(context_.options->profile.protected_gpus);
+    if (!evictable.includes({.gang = gang,
+                             .queue = own,
+                             .has_protected_size = is_protected,
+                             .priority = held.workload->priority}))
+      evictable.gangs.push_back(gang);
+  }
+  return evictable;
+}
+
+bool Preemptor::could_make_room(const Workload& workload, const PlanQueue& queue) {
+  if (queue.is_kai || !queue.quota) return true;
+  const Evictable evictable = evictable_by(workload, queue);
+  std::size_t gangs = 0;
+  for (const auto& [node, priority] : evictable.queues)
+    gangs += context_.worlds->holders().of(node).size();
+  const std::vector<RoomNeed> needs = room_needs(workload, queue, context_);
+  return needs.empty() || std::any_of(needs.begin(), needs.end(), [&](const RoomNeed& need) {
+           return !is_worth_counting_racks(need, gangs) ||
+                  context_.worlds->may_fit(need, evictable);
+         });
+}
+
+/// A search keeps off reserved hosts, and nobody wakes the gang when a reservation moves.
+bool Preemptor::spares_for_now() {
+  return !context_.backfill->reservations().empty() || !state_in(context_).history.empty() ||
+         !shedding_.empty() || !claimed().empty() ||
+         (context_.new_admissions != nullptr && context_.new_admissions->has_evictions());
+}
+
+void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
+  const PreemptionState& state = state_in(context_);
+  spared_ = std::move(spared);
+  blocking_budget_.clear();
+  std::set<GangId> above;
+  for (std::vector open{gang}; !open.empty();) {
+    const GangId victim = open.back();
+    open.pop_back();
+    for (auto each = state.history.lower_bound({victim, kNoGang});
+         each != state.history.end() && each->first == victim; ++each) {
+      if (above.insert(each->second).second) open.push_back(each->second);
+    }
+  }
+  for (const auto& [victim, preemptor] : state.history) {
+    if (preemptor == gang) above.insert(victim);
+  }
+  std::erase_if(above, [&](GangId each) { return state.evicting.contains(each); });
+  spared_.merge(above);
+}
+
+/// Its admission can still be withdrawn by a gang that counts on the new victims. Those would then
+/// be spared, so neither gang would get the room of the first victims.
+bool Preemptor::postpone_growth(GangId gang) {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  const NewAdmissions* recent = context_.new_admissions;
+  if (recent == nullptr || !recent->has_admitted(gang) || !recent->has_evicted_for(gang))
+    return false;
+  retry_at_ = std::min(retry_at_, topology::saturating_add(context_.now, kSecond));
+  return true;
+}
+
+Contest Preemptor::contest_of(Overlay& overlay, bool only_surplus) const {
+  Contest contest{&overlay, context_.definitions, &context_.worlds->holders(),
+                  &state_in(context_).evicting, spared_};
+  contest.spared.insert(gone_.begin(), gone_.end());
+  contest.victims = context_.options->profile.victims;
+  contest.new_admissions = context_.new_admissions;
+  contest.by_room = (displaces() || contest.victims != config::Victims::kKueue) &&
+                    overlay.demand().view != nullptr;
+  for (const auto& [gang, shed] : shedding_) contest.spared.insert(gang);
+  contest.now = context_.now;
+  contest.only_surplus = only_surplus;
+  contest.only_for_own_quota = shares_across_queues(*context_.options);
+  return contest;
+}
+
+/// Unless room is held, the gang would grow back into it. In rounds it would never grow again.
+bool Preemptor::may_shrink() const {
+  const config::Profile& profile = context_.options->profile;
+  return profile.victims != config::Victims::kKueue && profile.hold &&
+         profile.rounds == config::Rounds::kSequential &&
+         context_.worlds->holders().any_has_surplus();
+}
+
+std::unique_ptr<Rules> Preemptor::kueue_rules(const Contest& contest, const PlanQueue& queue) {
+  const auto& strategies = context_.options->fair_sharing;
+  return strategies.empty() ? classical_rules(contest, queue.preemption)
+                            : fair_rules(contest, queue.preemption, strategies, fair_shares_);
+}
+
+std::unique_ptr<Rules> Preemptor::displacement(const Contest& contest) {
+  const bool has_kai_queues = !context_.definitions->inventory->kai_queues.empty();
+  return displacement_rules(
+      contest, {displaces_below_, (context_.options->profile.kai_actions & config::kReclaim) != 0,
+                has_kai_queues ? &kai_shares() : nullptr, &retry_at_});
+}
+
+/// Only rounds use the rank of a resource group's only flavor.
+VictimOracle Preemptor::oracle(const PlanQueue& queue) {
+  const bool in_rounds = context_.options->profile.rounds == config::Rounds::kKueue;
+  VictimOracle out{{},
+                   !context_.options->fair_sharing.empty(),
+                   in_rounds && queue.prefers_preemption,
+                   displaces()};
+  if (displaces() || !may_preempt(queue)) return out;
+  out.rank = [this, in_rounds](const FlavorProblem& problem,
+                               const QuotaCheck& check) -> std::optional<FlavorRank> {
+    if (!in_rounds && group_of(*problem.queue, check.resource)->flavors.size() == 1)
+      return std::nullopt;
+    const Demand demand{problem.workload,
+                        *problem.queue->quota,
+                        {{*check.column, check.wanted()}},
+                        {*check.column}};
+    std::vector<Candidate> victims;
+    Overlay overlay(books(), demand);
+    const Contest contest = contest_of(overlay);
+    victims = victims_as_kueue(*kueue_rules(contest, *problem.queue), overlay).victims;
+    if (victims.empty()) return std::nullopt;
+    FlavorRank rank{FlavorFit::kReclaim};
+    for (Candidate& each : victims) {
+      overlay.take_off(each);
+      if (each.holder->queue == demand.queue) rank.fit = FlavorFit::kPreempt;
+    }
+    rank.level = overlay.ledger().borrowing_level(demand.queue, *check.column, check.wanted());
+    return rank;
+  };
+  return out;
+}
+
+Budgets Preemptor::pending_disruptions() {
+  std::set<GangId> evicted = claimed();
+  for (const auto& [gang, preemptor] : state_in(context_).evicting) evicted.insert(gang);
+  Budgets budgets;
+  for (const GangId gang : evicted) {
+    const auto live = context_.worlds->live().find(gang);
+    if (live != context_.worlds->live().end())
+      budgets.count_eviction(live->second,
+                             shedding_.contains(gang) ? shedding_.at(gang).get() : nullptr);
+  }
+  return budgets;
+}
+
+/// Repeats the search without the victims that exceed a disruption budget.
+Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool shrinks,
+                             const Evictable& evictable) {
+  constexpr int kMostSearches = 16;
+  Preemption found = choose_among(demand, make, shrinks, evictable, nullptr);
+  const bool has_budget =
+      std::any_of(found.victims.begin(), found.victims.end(), [](const Victim& each) {
+        const WorkloadStatus& status = each.held.workload->status;
+        return !status.budgets.empty() || status.protection == Protection::kUnlessReclaimed;
+      });
+  if (!has_budget) return found;
+  Budgets budgets = pending_disruptions();
+  for (const bool is_last_resort : {false, true}) {
+    if (is_last_resort) budgets.allow_last_resort();
+    for (int searches = 0; searches < kMostSearches; ++searches) {
+      if (is_last_resort || searches > 0) found = choose_among(demand, make, shrinks, {}, &budgets);
+      if (found.victims.empty()) break;
+      const bool is_approved = budgets.approve(found.victims);
+      if (is_approved) return found;
+    }
+  }
+  blocking_budget_ = budgets.exceeded();
+  return {};
+}
+
+/// Nobody is evicted whole if the surplus pods of gangs are enough.
+Preemption Preemptor::choose_among(const Demand& demand, const MakeRules& make, bool shrinks,
+                                   const Evictable& evictable, const Budgets* budgets) const {
+  for (const bool only_surplus : {true, false}) {
+    if (only_surplus && !shrinks) continue;
+    Overlay overlay(books(), demand);
+    Contest contest = contest_of(overlay, only_surplus);
+    contest.budgets = budgets;
+    if (!demand.domains.empty()) {
+      contest.only = holders_of_domains(contest, context_.worlds->rack_source());
+    } else if (!evictable.queues.empty()) {
+      contest.only =
+          holders_of_best_domains(contest, make, evictable, context_.worlds->rack_source());
+    }
+    Preemption found = choose(*make(contest), overlay, shrinks);
+    if (!found.victims.empty()) return found;
+  }
+  return {};
+}
+
+std::string Preemptor::obstacle() const {
+  if (blocking_budget_.empty()) return {};
+  return "the disruption budget " + blocking_budget_ +
+         " does not allow the evictions that would make room";
+}
+
+Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const {
+  const config::Profile& profile = context_.options->profile;
+  Chosen chosen = profile.victims != config::Victims::kFewest
+                      ? victims_as_kueue(rules, overlay)
+                      : fewest_victims(rules, overlay, context_.now, profile.victim_steps);
+  Preemption found;
+  if (chosen.victims.empty()) return found;
+  if (context_.new_admissions != nullptr)
+    spare_running_gangs(*context_.new_admissions, overlay, chosen);
+  if (shrinks) spare_pods(chosen, overlay);
+  for (Candidate& each : chosen.victims) overlay.take_off(each);
+  std::optional<PodSetDecisions> placed = overlay.place();
+  overlay.restore_all();
+  if (!placed) return found;
+  for (const Candidate& each : chosen.victims)
+    found.victims.push_back(
+        {each.holder->admitted, each.reason, each.evicting, nullptr,
+         each.shed == nullptr ? nullptr : std::make_shared<Admission>(*each.shed)});
+  found.pod_sets = *std::move(placed);
+  found.bounded = chosen.bounded;
+  return found;
+}
+
+Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
+  if (is_forbidden(*demand.workload)) return {};
+  if (queue.is_kai && !displaces()) return search_kai(demand);
+  books().open_locks(demand.workload->gang);
+  const auto rules = [&](const Contest& contest) {
+    return displaces() ? displacement(contest) : kueue_rules(contest, queue);
+  };
+  return choose(demand, rules, may_shrink(), evictable_by(*demand.workload, queue));
+}
+
+std::optional<Preemption> Preemptor::search_for_more(GangId gang, const PlanQueue& queue,
+                                                     const Demand& demand) {
+  search_for(gang, {gang});
+  const Gone gone(*this, *demand.workload, claimed());
+  std::int64_t steps = 0;
+  std::optional<PodSetDecisions> pod_sets = claimed().empty() ? std::nullopt : demand.place(steps);
+  if (pod_sets) return Preemption{{}, nullptr, *std::move(pod_sets)};
+  Preemption found = search(queue, demand);
+  return found.victims.empty() ? std::nullopt : std::optional(std::move(found));
+}
+
+Preemption Preemptor::search_whole(const Workload& workload, const PlanQueue& queue) {
+  const Attempt at_best =
+      context_.planner->evaluate(workload, queue, context_.worlds->empty(), QuotaRule::kMaximum);
+  if (!at_best.placed || !guarantee_fault(workload, queue, at_best.pod_sets).empty()) return {};
+  Demand demand = demand_of(workload, queue, at_best.pod_sets);
+  for (const auto& [column, amount] : demand.use) demand.contested.push_back(column);
+  if (workload.gang.is_tree() && !room_needs(workload, queue, context_).empty() &&
+      queue.topology_only)
+    demand.least_gpus = gpus_of(workload.gang, solver::forced_counts(workload.gang));
+  demand.place = [&](std::int64_t& steps) -> std::optional<PodSetDecisions> {
+    Allowance counted;
+    Attempt attempt =
+        context_.planner->evaluate(workload, queue, books(), QuotaRule::kAvailable, counted);
+    // A gang tree is posed over all hosts before its first step.
+    steps += counted.spent + (workload.gang.is_tree() ? std::ssize(context_.worlds->nodes()) : 0);
+    return attempt.placed ? std::optional(std::move(attempt.pod_sets)) : std::nullopt;
+  };
+  // Any flavor may serve it, so no one flavor's nodes are all that matters.
+  if (queue.is_kai && context_.definitions->flavors.size() > 1) demand.view = nullptr;
+  return search(queue, demand);
+}
+
+/// The actions are tried in KAI's order.
+Preemption Preemptor::search_kai(const Demand& demand) {
+  const Workload& workload = *demand.workload;
+  const std::int64_t allowed_at =
+      topology::saturating_add(workload.created, workload.preemption_delay);
+  if (workload.preemption_delay > 0 && allowed_at > context_.now) {
+    retry_at_ = std::min(retry_at_, allowed_at);
+    return {};
+  }
+  books().open_locks(workload.gang);
+  for (const config::KaiAction action :
+       {config::kConsolidate, config::kReclaim, config::kPreempt}) {
+    if ((context_.options->profile.kai_actions & action) == 0) continue;
+    std::map<GangId, Admission> moves;  // of the last set that was accepted
+    const auto places_all = [&](const Candidates& victims) {
+      std::vector<Admission> places;
+      if (!place_again(demand, victims, places)) return false;
+      for (std::size_t i = 0; i < victims.size(); ++i)
+        moves[victims[i]->holder->admitted.gang] = std::move(places[i]);
+      return true;
+    };
+    const auto rules = [&](const Contest& contest) {
+      return kai_rules(contest, {action, &kai_shares(), places_all, &retry_at_});
+    };
+    Preemption found = choose(demand, rules, action != config::kConsolidate && may_shrink());
+    for (Victim& victim : found.victims) {
+      if (const auto move = moves.find(victim.held.gang); move != moves.end())
+        victim.promise = std::make_shared<Promise>(Promise{move->second, {}});
+    }
+    if (!found.victims.empty()) return found;
+  }
+  return {};
+}
+
+/// The victims are off the books. Each must get as many pods as it had.
+bool Preemptor::place_again(const Demand& demand, const Candidates& victims,
+                            std::vector<Admission>& places) {
+  Trial trial(books());
+  const auto take = [&](const Workload& workload, QuotaNode node, const PodSetDecisions& pod_sets) {
+    Decision decision;
+    decision.cluster_queue = books().ledger().name(node);
+    decision.pod_sets = pod_sets;
+    trial.book(books().held_of(workload, decision));
+  };
+  std::int64_t steps = 0;
+  const std::optional<PodSetDecisions> own = demand.place(steps);
+  if (own) take(*demand.workload, demand.queue, *own);
+  for (std::size_t i = 0; own && i < victims.size(); ++i) {
+    const Holder& holder = *victims[i]->holder;
+    const PlanQueue& queue =
+        *context_.definitions->queue_of_node[static_cast<std::size_t>(holder.queue)];
+    const AsPlanned planned(*holder.admitted.workload, queue, context_);
+    const Attempt attempt =
+        planned->gang.is_tree()
+            ? context_.planner->evaluate_whole(*planned, queue, books(), QuotaRule::kAvailable)
+            : context_.planner->evaluate(*planned, queue, books(), QuotaRule::kAvailable);
+    if (!attempt.placed) break;
+    Admission admission = admission_for(*planned, queue, attempt.pod_sets);
+    if (admission.pods() < holder.admitted.admission->pods()) break;
+    places.push_back(std::move(admission));
+    take(*planned, holder.queue, attempt.pod_sets);
+  }
+  return places.size() == victims.size();
+}
+
+Admission Preemptor::admission_for(const Workload& workload, const PlanQueue& queue,
+                                   const PodSetDecisions& pod_sets) const {
+  Decision decision;
+  decision.cluster_queue = queue.name;
+  decision.pod_sets = pod_sets;
+  return admission_of(decision, workload, books().cluster(), context_.definitions->flavors);
+}
+
+const std::set<GangId>& Preemptor::claimed() {
+  if (claimed_) return *claimed_;
+  const PreemptionState& state = state_in(context_);
+  std::set<std::string_view> names;
+  for (const auto& [gang, promised] : state.promises)
+    names.insert(promised.promise->waits_for.begin(), promised.promise->waits_for.end());
+  claimed_.emplace();
+  for (auto each = state.evicting.begin(); !names.empty() && each != state.evicting.end(); ++each) {
+    const auto live = context_.worlds->live().find(each->first);
+    if (live != context_.worlds->live().end() && names.contains(live->second.workload->key()) &&
+        live->second.workload->status.protection != Protection::kFull)
+      claimed_->insert(each->first);
+  }
+  return *claimed_;
+}
+
+/// Its own victims, and those of others that hold room or quota which it needs.
+std::vector<std::string> Preemptor::awaited(const Workload& workload, const PlanQueue& queue,
+                                            const Preemption& found) {
+  std::set<std::string> keys, all;
+  for (const Victim& victim : found.victims) keys.insert(victim.held.workload->key());
+  if (claimed().empty()) return {keys.begin(), keys.end()};
+  std::set<topology::CellId> cells;
+  for (const Held::Pods& part : books().room_of(workload, found.pod_sets).pods)
+    cells.insert(part.cell);
+  const Ledger& ledger = books().ledger();
+  QuotaUse lacks = quota_use_of(found.pod_sets, ledger, *queue.quota);
+  std::erase_if(lacks, [&](const auto& each) {
+    return each.second <= ledger.available(*queue.quota, each.first);
+  });
+  for (const GangId gang : claimed()) {
+    const Held& held = books().held().at(gang);
+    const bool is_in_the_way =
+        std::any_of(held.pods.begin(), held.pods.end(),
+                    [&](const Held::Pods& part) { return cells.contains(part.cell); }) ||
+        std::any_of(held.quota.begin(), held.quota.end(), [&](const Held::Quota& part) {
+          return lacks.contains(part.column) &&
+                 ledger.root(part.queue) == ledger.root(*queue.quota);
+        });
+    (is_in_the_way ? keys : all).insert(context_.worlds->live().at(gang).workload->key());
+  }
+  if (keys.empty()) keys = std::move(all);
+  return {keys.begin(), keys.end()};
+}
+
+std::shared_ptr<const Preemption> Preemptor::commit(GangId gang, const Workload& workload,
+                                                    const PlanQueue& queue, Preemption found) {
+  std::sort(found.victims.begin(), found.victims.end(), [](const Victim& a, const Victim& b) {
+    const Workload &x = *a.held.workload, &y = *b.held.workload;
+    return std::tie(x.namespace_name, x.name, a.held.gang) <
+           std::tie(y.namespace_name, y.name, b.held.gang);
+  });
+  Promise promise = found.promise ? *found.promise
+                                  : Promise{admission_for(workload, queue, found.pod_sets),
+                                            {},
+                                            context_.worlds->live().contains(gang)};
+  promise.waits_for = awaited(workload, queue, found);
+  for (const Victim& victim : found.victims) {
+    claimed_->insert(victim.held.gang);
+    if (victim.shed) shedding_[victim.held.gang] = victim.shed;
+    withdrawn_.insert(victim.held.workload->key());
+  }
+  if (context_.new_admissions != nullptr) context_.new_admissions->withdraw(found);
+  for (const Victim& victim : found.victims) withdrawn_.erase(victim.held.workload->key());
+  std::erase_if(promise.waits_for,
+                [&](const std::string& key) { return withdrawn_.contains(key); });
+  // Growth has its turn last, so its victims would otherwise take their room again.
+  found.is_held = context_.options->profile.hold || promise.grows;
+  found.promise = std::make_shared<Promise>(std::move(promise));
+  books().promise(gang, workload, found.promise->admission);
+  if (needs_guarantee(workload, queue)) guaranteed_[gang] = found.promise;
+  for (Victim& victim : found.victims) {
+    if (!victim.promise) continue;
+    victim.promise =
+        std::make_shared<Promise>(Promise{victim.promise->admission, found.promise->waits_for});
+    books().promise(victim.held.gang, *victim.held.workload, victim.promise->admission);
+  }
+  return std::make_shared<const Preemption>(std::move(found));
+}
+
+/// A lock that got its row later would count the gangs that are gone.
+Preemptor::Gone::Gone(Preemptor& of, const Workload& preemptor, std::set<GangId> gangs)
+    : of_(of), trial_(of.books()) {
+  of.books().open_locks(preemptor.gang);
+  of.gone_ = std::move(gangs);
+  for (const GangId gang : of.gone_) {
+    const auto shed = of.shedding_.find(gang);
+    if (shed == of.shedding_.end()) {
+      trial_.release(of.books().held().at(gang));
+      continue;
+    }
+    const Admitted& held = of.context_.worlds->live().at(gang);
+    trial_.release(trial_.keep(
+        of.books().held_of_part(*held.workload, last_ranks(*held.admission, *shed->second))));
+  }
+}
+
+const KaiShares& Preemptor::kai_shares() {
+  if (kai_shares_) return *kai_shares_;
+  const Ledger& ledger = books().ledger();
+  std::map<QuotaNode, Amounts> asked = context_.worlds->holders().missing();
+  if (context_.asked != nullptr) {
+    for (const auto& [name, amounts] : *context_.asked) {
+      if (const auto node = ledger.queue(name); node && ledger.is_kai(*node))
+        asked[*node].add(amounts);
+    }
+  }
+  std::map<QuotaNode, KaiAmounts> waiting;
+  for (const auto& [node, amounts] : asked) waiting[node] = kai_amounts(amounts);
+  return kai_shares_.emplace(ledger, context_.definitions->inventory->kai_queues,
+                             context_.worlds->kai_total(), waiting);
+}
+
+bool Preemptor::needs_guarantee(const Workload& workload, const PlanQueue& queue) const {
+  return queue.is_kai && context_.options->profile.kai_actions != 0 && !workload.is_preemptible() &&
+         !context_.options->ignore_quota;
+}
+
+KaiAmounts Preemptor::guarantee_left(QuotaNode node) {
+  const Ledger& ledger = books().ledger();
+  KaiAmounts left = kai_shares().deserved(node);
+  const auto subtract = [&](const KaiAmounts& used) {
+    for (std::size_t r = 0; r < left.size(); ++r)
+      left.at(r) = std::max<std::int64_t>(0, left.at(r) - used.at(r));
+  };
+  subtract(context_.worlds->holders().guaranteed(node));
+  for (const auto& [gang, promise] : guaranteed_) {
+    std::optional<QuotaNode> at = ledger.queue(promise->admission.cluster_queue);
+    while (at && at != node) at = ledger.parent(*at);
+    if (!at || !books().has_promise(gang)) continue;
+    for (const PodSetAssignment& each : promise->admission.pod_sets)
+      subtract(kai_amounts(each.usage));
+  }
+  return left;
+}
+
+QuotaUse Preemptor::guarantee_left(const Workload& workload, const PlanQueue& queue) {
+  QuotaUse least;
+  if (!needs_guarantee(workload, queue)) return least;
+  for (std::optional<QuotaNode> at = queue.quota; at; at = books().ledger().parent(*at)) {
+    const KaiAmounts left = guarantee_left(*at);
+    for (std::size_t r = 0; r < left.size(); ++r) {
+      std::int64_t& own = least.try_emplace(kai_shares().column(r), INT64_MAX).first->second;
+      own = std::min(own, left.at(r));
+    }
+  }
+  return least;
+}
+
+std::string Preemptor::guarantee_fault(const Workload& workload, const PlanQueue& queue,
+                                       const PodSetDecisions& pod_sets) {
+  if (!needs_guarantee(workload, queue)) return {};
+  const Ledger& ledger = books().ledger();
+  const KaiAmounts step = kai_shares().amounts_of(quota_use_of(pod_sets, ledger, *queue.quota));
+  for (std::optional<QuotaNode> at = queue.quota; at; at = ledger.parent(*at)) {
+    const KaiAmounts left = guarantee_left(*at);
+    for (std::size_t r = 0; r < step.size(); ++r) {
+      if (step.at(r) > left.at(r))
+        return std::string("it is not preemptible, and would exceed the ") +
+               std::array{"cpu", "memory", "gpu"}.at(r) + " quota of Queue " + ledger.name(*at);
+    }
+  }
+  return {};
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+// Preemptor: the preemptions of one plan. It picks the rules and the search for a gang that does
+// not fit, and holds what the gang is to get (docs/internals/preemption.md).
+//
+// Both orders of planning use it. It evicts nobody itself: the coordinator does that.
+#pragma once
+
+#include <optional>
+#include <set>
+
+#include "actors/flavors/flavor_scan.h"
+#include "actors/planner/evaluation/plan.h"
+#include "actors/preemption/best_domains.h"
+#include "actors/preemption/search.h"
+#include "model/preemption.h"
+
+namespace tessera::core {
+
+/// Returns the GPUs of so many pods of each pod set.
+std::int64_t gpus_of(const solver::Gang& gang, std::span<const std::int64_t> counts);
+
+class Preemptor {
+ public:
+  /// The context outlives this.
+  explicit Preemptor(const PlanContext& context);
+
+  bool may_preempt(const PlanQueue& queue) const;
+  /// Returns true if the gang may displace others once it has lost a node.
+  bool may_displace(const Workload& workload, const PlanQueue& queue) const;
+  /// Calls `search`, in which the rules of displacement take the place of those of the queue.
+  /// Gangs with at least `protected_gpus` GPUs are no victims.
+  template <class Search>
+  std::optional<Preemption> displacing(std::int64_t protected_gpus, const Search& search) {
+    displaces_below_ = protected_gpus;
+    std::optional<Preemption> found = search();
+    displaces_below_ = 0;
+    return found;
+  }
+  /// Returns true if the PriorityClass or the status of the gang forbids it to evict others.
+  bool is_forbidden(const Workload& workload) const;
+  /// The next searches are for this gang. They spare `spared` and, if room is held, those that have
+  /// evicted it or that it has evicted since the last change from outside.
+  void search_for(GangId gang, std::set<GangId> spared = {});
+
+  /// Returns false if the gang would lack room even without all gangs that it might evict, and
+  /// those that are claimed. It costs far less than a search.
+  bool could_make_room(const Workload& workload, const PlanQueue& queue);
+  /// Returns true if a search may spare a gang now that a later one will not.
+  bool spares_for_now();
+
+  VictimOracle oracle(const PlanQueue& queue);
+  /// Of a placement that could be made if nothing ran. It has no contested columns yet.
+  Demand demand_of(const Workload& workload, const PlanQueue& queue,
+                   const PodSetDecisions& pod_sets) const;
+  /// By the rules of the queue. No victims: there is no such set.
+  Preemption search(const PlanQueue& queue, const Demand& demand);
+  /// Searches for a gang that runs, as if all victims so far were gone. The result has no victims
+  /// if that is enough.
+  std::optional<Preemption> search_for_more(GangId gang, const PlanQueue& queue,
+                                            const Demand& demand);
+  /// For a gang tree or a gang of a KAI Queue, which take any flavors that fit.
+  Preemption search_whole(const Workload& workload, const PlanQueue& queue);
+  /// Names the budget that has defeated a search since search_for(), or returns an empty text.
+  std::string obstacle() const;
+
+  /// Books what the gang is to get, and claims its victims. If the gang runs, it is to grow, unless
+  /// `found` has a promise already.
+  std::shared_ptr<const Preemption> commit(GangId gang, const Workload& workload,
+                                           const PlanQueue& queue, Preemption found);
+  /// The gangs that are being evicted for a promise, or for a preemption of this plan.
+  const std::set<GangId>& claimed();
+
+  /// While it lives, these gangs are off the books, and no candidates.
+  class Gone {
+   public:
+    Gone(Preemptor& of, const Workload& preemptor, std::set<GangId> gangs);
+    Gone(const Gone&) = delete;
+    Gone& operator=(const Gone&) = delete;
+    ~Gone() { of_.gone_.clear(); }
+
+   private:
+    Preemptor& of_;
+    Trial trial_;
+  };
+
+  /// Why a gang that is not preemptible exceeds what its KAI Queues deserve. Empty: it does not.
+  std::string guarantee_fault(const Workload& workload, const PlanQueue& queue,
+                              const PodSetDecisions& pod_sets);
+  /// Returns how much more such a gang may take. It is empty for any other gang.
+  QuotaUse guarantee_left(const Workload& workload, const PlanQueue& queue);
+  const KaiShares& kai_shares();
+  FairShares& fair_shares() { return fair_shares_; }
+  std::int64_t retry_at() const { return retry_at_; }
+  /// Returns true, and asks for a retry, if the gang must not evict to grow in this instant.
+  bool postpone_growth(GangId gang);
+
+ private:
+  ClusterUsage& books() const { return context_.worlds->current(); }
+  Contest contest_of(Overlay& overlay, bool only_surplus = false) const;
+  bool displaces() const { return displaces_below_ > 0; }
+  Evictable evictable_by(const Workload& workload, const PlanQueue& queue);
+  std::unique_ptr<Rules> displacement(const Contest& contest);
+  bool may_shrink() const;
+  bool needs_guarantee(const Workload& workload, const PlanQueue& queue) const;
+  KaiAmounts guarantee_left(QuotaNode node);
+  std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PlanQueue& queue);
+  Preemption choose(const Demand& demand, const MakeRules& make, bool shrinks,
+                    const Evictable& evictable = {});
+  Preemption choose_among(const Demand& demand, const MakeRules& make, bool shrinks,
+                          const Evictable& evictable, const Budgets* budgets) const;
+  Budgets pending_disruptions();
+  Preemption choose(Rules& rules, Overlay& overlay, bool shrinks) const;
+  Preemption search_kai(const Demand& demand);
+  bool place_again(const Demand& demand, const Candidates& victims, std::vector<Admission>& places);
+  Admission admission_for(const Workload& workload, const PlanQueue& queue,
+                          const PodSetDecisions& pod_sets) const;
+  std::vector<std::string> awaited(const Workload& workload, const PlanQueue& queue,
+                                   const Preemption& found);
+
+  const PlanContext& context_;
+  FairShares fair_shares_;
+  std::map<GangId, std::shared_ptr<const Admission>> shedding_;  // with the victims of this plan
+  std::optional<KaiShares> kai_shares_;
+  std::optional<std::set<GangId>> claimed_;
+  std::set<GangId> spared_, gone_;
+  std::set<std::string> withdrawn_;  // Nobody needs to wait for these claimed gangs.
+  /// The promises of gangs that are not preemptible, with those of this plan.
+  std::map<GangId, std::shared_ptr<const Promise>> guaranteed_;
+  std::string blocking_budget_;
+  std::int64_t retry_at_ = INT64_MAX;
+  std::int64_t displaces_below_ = 0;  // It is set only during displacing().
+};
+
+}  // namespace tessera::core

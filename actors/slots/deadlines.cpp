@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/slots/deadlines.h"
+
+#include <algorithm>
+
+#include "model/gang_facts.h"
+
+namespace tessera::core {
+namespace {
+
+struct DeadlineRow {
+  bool applies;
+  GangStep step;
+  std::optional<Wait> wait = {};  // Without a wait, the row is due at once.
+  std::int64_t limit = 0;
+  AdmissionEnd end = {};  // It has no sentence if the admission continues.
+};
+
+/// A controller needs a moment to say that a rank has finished, or that it wants fewer pods.
+constexpr std::int64_t kMoment = 3'000'000'000;
+constexpr AdmissionEnd kLostNode{EvictionReason::kNodeFailures,
+                                 "one of its nodes is lost and cannot be replaced",
+                                 AdmissionEnd::Detail::kSlots};
+constexpr AdmissionEnd kLostRoom{EvictionReason::kWithdrawn,
+                                 "pods of another scheduler did not yield",
+                                 AdmissionEnd::Detail::kDenial};
+constexpr AdmissionEnd kLostMembers{EvictionReason::kWithdrawn,
+                                    "it has had fewer pods than its minimum for too long"};
+constexpr AdmissionEnd kCrashLoop{EvictionReason::kBindTimeout,
+                                  "its restarts have taken too long, and it has no pods"};
+constexpr AdmissionEnd kUselessNodes{EvictionReason::kWithdrawn, "its pods cannot use its nodes",
+                                     AdmissionEnd::Detail::kSlots};
+constexpr AdmissionEnd kPastTimeLimit{
+    EvictionReason::kDeactivated,
+    "it has run longer than its max-exec-time-seconds, or its deadline at admission"};
+constexpr AdmissionEnd kNeverBound{EvictionReason::kBindTimeout,
+                                   "a pod did not reach its node in time",
+                                   AdmissionEnd::Detail::kUnboundPod};
+
+DeadlineRow at_once(bool applies, GangStep step, AdmissionEnd end) {
+  return {applies, step, {}, 0, end};
+}
+
+bool is_hopeless(const GangCondition& gang, const WaitLimits& limits) {
+  return gang.lacks_slots && !gang.will_preempt && !gang.grace_period &&
+         (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure));
+}
+
+/// The first row that is due decides.
+auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
+                    const GangProgress& progress) {
+  using enum EvictionReason;
+  using enum GangStep;
+  using Detail = AdmissionEnd::Detail;
+
+  const auto begun = [&](AdmissionEnd end) {
+    return at_once(gang.evicted_for == end.reason, kStop, end);
+  };
+  const std::int64_t timeout = limits.bind_timeout, to_suspend = gang.can_suspend ? timeout : 0;
+  const bool starts_over = gang.can_suspend && (!progress.ran || gang.recall_fails_job);
+  const bool is_stranded = !gang.runs && !gang.may_run && !gang.restarts && gang.tried_moving;
+  const bool has_pods_to_keep = gang.keeps_pods && !gang.restarts;
+  const bool may_evict = gang.tried_moving && !has_pods_to_keep && !gang.awaits_victims;
+  const std::int64_t restart_time_left = limits.restart_time - progress.restart_time;
+
+  const std::int64_t max_wait =
+      gang.grace_period ? std::max(*gang.grace_period, kMoment) : limits.max_wait;
+  const bool awaits_first_pods = !gang.runs && (!gang.restarts || gang.may_be_scaled_away);
+  const bool stops_group = gang.has_broken_group && max_wait > 0;
+  return std::to_array<DeadlineRow>({
+      begun({kPreempted, "evicted for another gang"}),
+      begun({kDeactivated, "the gang is not active"}),
+      begun({kPodsReadyTimeout, "its pods were not ready in time"}),
+      begun({kClusterQueueStopped, "its queue is drained"}),
+      begun({kLocalQueueStopped, "its queue is drained"}),
+      begun(kLostNode),
+      begun({gang.evicted_for.value_or(kWithdrawn), "its admission cannot be carried out"}),
+      at_once(gang.was_suspended, kEvict, {kWithdrawn, "its job was suspended"}),
+      at_once(gang.was_resumed_without_gate, kGiveBack,
+              {kWithdrawn, "its job was resumed without Tessera's gate"}),
+      at_once(gang.has_other_scheduler, kHandOver, {kWithdrawn, "another scheduler has its pods"}),
+      at_once(gang.is_denied, kGiveBack, {kWithdrawn, "it cannot start", Detail::kDenial}),
+      at_once(gang.was_scaled_from_zero, kEvict,
+              {kWithdrawn, "it was scaled up from zero, so it is queued again"}),
+      at_once(gang.has_lost_room, kBackOff, kLostRoom),
+      {!gang.stop_is_needed, kCancel, Wait::kStop},
+      {gang.may_delete_pods, kDeletePods, Wait::kStop, timeout},
+      {gang.stop_is_blocked && !gang.stop_is_requested, kCancel, Wait::kStop, to_suspend + timeout},
+      {true, kUseEvictionApi, Wait::kStop, to_suspend},
+      {is_stranded && gang.lost_node, kPlaceAnew, Wait::kSlots, 0, kLostNode},
+      {is_stranded, kPlaceAnew, Wait::kSlots, 0, kUselessNodes},
+      {may_evict && is_hopeless(gang, limits), kEvict, Wait::kSlots, kMoment, kLostNode},
+      {may_evict && max_wait > 0, kEvict, Wait::kSlots, max_wait,
+       gang.lacks_slots ? kLostNode : kLostMembers},
+      {may_evict && gang.lacks_slots, kEvict, Wait::kRestart, restart_time_left, kLostNode},
+      {gang.lacks_pods && !gang.lacks_slots, kBackOff, Wait::kRestart, restart_time_left,
+       kCrashLoop},
+      {stops_group, kStopBrokenGroups, Wait::kPods, max_wait},
+      {gang.runs && !stops_group, kFreeIdleSlots, Wait::kPods, timeout},
+      {awaits_first_pods, kBackOff, Wait::kPods, timeout, {kBindTimeout, kMissingPods}},
+      {gang.unbound_on_broken_node && !gang.recall_fails_job, kRecall, Wait::kBinding},
+      {starts_over && !gang.has_added_pods, kBackOff, Wait::kBinding, timeout, kNeverBound},
+      {!starts_over, kRecall, Wait::kBinding, timeout},
+      at_once(gang.is_past_time_limit, kDeactivate, kPastTimeLimit),
+  });
+}
+
+NextStep first_due(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
+                   const GangProgress& progress) {
+  NextStep next;
+  for (const DeadlineRow& row : deadline_table(gang, limits, progress)) {
+    if (!row.applies || (row.wait && progress.since(*row.wait) == 0)) continue;
+    const std::int64_t since = row.wait ? progress.since(*row.wait) : now;
+    if (now - since >= row.limit)
+      return {row.step, row.end.sentence.empty() ? std::nullopt : std::optional(row.end), next.due};
+    next.due = std::min(next.due, since + std::min(row.limit, INT64_MAX - now));
+  }
+  return next;
+}
+
+/// The time is renewed only when the gang stops being whole, so that a healthy gang needs no write.
+void add_up_restarts(const GangCondition& gang, std::int64_t limit, std::int64_t now,
+                     GangProgress& progress) {
+  const bool is_whole = gang.runs && !gang.lacks_slots && !gang.lacks_members;
+  if (!is_whole && progress.whole_since != 0) {
+    if (now - progress.whole_since >= limit) progress.restart_time = 0;
+    progress.whole_since = 0;
+  }
+  if (const std::int64_t since = progress.since(Wait::kRestart); since != 0 && !gang.restarts)
+    progress.restart_time += std::max<std::int64_t>(0, now - since);
+  if (is_whole && progress.restart_time > 0 && progress.whole_since == 0)
+    progress.whole_since = now;
+}
+
+}  // namespace
+
+NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
+                   GangProgress& progress) {
+  const auto follow = [&](Wait wait, bool holds) {
+    std::int64_t& since = progress.since(wait);
+    since = !holds ? 0 : since == 0 ? now : std::min(since, now);
+  };
+  follow(Wait::kPods, gang.runs ? gang.has_idle_slots : gang.lacks_pods);
+  follow(Wait::kBinding, gang.has_unbound);
+  const bool suspects_control_plane = gang.runs && gang.most_nodes_unready && !gang.lost_for_good;
+  follow(Wait::kSlots, (gang.lacks_slots || gang.lacks_members) && !suspects_control_plane);
+  follow(Wait::kStop, gang.stops);
+  add_up_restarts(gang, limits.restart_time, now, progress);
+  // The controller may wait for the old pods to end, and those have a deadline of their own.
+  follow(Wait::kRestart,
+         gang.restarts && (!gang.has_terminating_pods || progress.since(Wait::kRestart) != 0));
+  return first_due(gang, limits, now, progress);
+}
+
+NextStep immediate_step(const GangCondition& gang) { return first_due(gang, {}, 0, {}); }
+
+}  // namespace tessera::core

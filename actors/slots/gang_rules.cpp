@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/slots/gang_rules.h"
+
+#include <set>
+
+namespace tessera::core {
+namespace {
+
+/// Returns for each group whether it and all groups above it are met.
+std::vector<bool> met_groups(const solver::Gang& gang, const GangFacts& facts,
+                             std::span<const std::int64_t> pods) {
+  std::vector<std::int64_t> below(gang.groups.size()), children(gang.groups.size());
+  std::vector<bool> met(gang.groups.size());
+  for (std::size_t g = met.size(); g-- > 0;) {
+    const solver::GangGroup& group = gang.groups[g];
+    below[g] += std::ssize(group.running);
+    for (std::uint32_t p = group.pods_begin; p < group.pods_end; ++p)
+      below[g] += pods[p] + facts.finished_of(gang.pod_sets[p].name).count;
+    met[g] = below[g] >= group.min_pods && children[g] >= group.min_children;
+    if (g == 0 || !met[g]) continue;
+    below[group.parent] += below[g];
+    ++children[group.parent];
+  }
+  for (std::size_t g = 1; g < met.size(); ++g) met[g] = met[g] && met[gang.groups[g].parent];
+  return met;
+}
+
+std::vector<std::uint32_t> groups_of_pod_sets(const solver::Gang& gang) {
+  std::vector<std::uint32_t> groups(gang.pod_sets.size());
+  for (std::uint32_t g = 0; g < gang.groups.size(); ++g)
+    std::fill(groups.begin() + gang.groups[g].pods_begin, groups.begin() + gang.groups[g].pods_end,
+              g);
+  return groups;
+}
+
+/// Slots share a domain of `level` if they have the same owner and the same quotient of rank and
+/// size.
+struct SharedDomain {
+  std::string owner;
+  Symbol level;
+  std::int64_t size = INT64_MAX;
+};
+
+std::vector<SharedDomain> shared_domains(const solver::Gang& gang, std::size_t p, std::uint32_t g) {
+  const solver::PodSet& pods = gang.pod_sets[p];
+  std::vector<SharedDomain> all;
+  for (const solver::SliceLayer& layer : pods.topology.layers)
+    all.push_back({"slice " + pods.name, layer.level, std::max<std::int64_t>(1, layer.size)});
+  if (pods.topology.required)
+    all.push_back(
+        {pods.unit.empty() ? "set " + pods.name : "unit " + pods.unit, *pods.topology.required});
+  for (; gang.is_tree(); g = gang.groups[g].parent) {
+    for (const auto& level : {gang.groups[g].topology.required, gang.groups[g].exclusive.level}) {
+      if (level) all.push_back({std::to_string(g), *level});
+    }
+    if (g == 0) break;
+  }
+  return all;
+}
+
+}  // namespace
+
+bool meets_minimum(const solver::Gang& gang, const GangFacts& facts,
+                   std::span<const std::int64_t> pods) {
+  if (gang.is_tree()) return met_groups(gang, facts, pods)[0];
+  return std::equal(pods.begin(), pods.end(), gang.pod_sets.begin(),
+                    [&](std::int64_t count, const solver::PodSet& own) {
+                      return count >= std::min(own.min_count.value_or(own.count),
+                                               own.count - facts.finished_of(own.name).count);
+                    });
+}
+
+bool has_broken_group(const solver::Gang& gang, const GangFacts& facts,
+                      std::span<const std::int64_t> pods, std::span<const std::int64_t> slots) {
+  const std::vector<bool> met = met_groups(gang, facts, pods),
+                          was_met = met_groups(gang, facts, slots);
+  const std::vector<std::uint32_t> groups = groups_of_pod_sets(gang);
+  for (std::size_t p = 0; met[0] && p < pods.size(); ++p) {
+    if (pods[p] > 0 && was_met[groups[p]] && !met[groups[p]]) return true;
+  }
+  return false;
+}
+
+bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
+                            std::vector<bool>& dropped) {
+  const solver::Gang& gang = view.workload->gang;
+  const auto slice_of = [&](const Slot& slot) {
+    return std::pair(slot.pod_set, slot.rank / slice_size(gang.pod_sets[slot.pod_set]));
+  };
+  std::set<std::pair<std::size_t, std::int64_t>> slices;
+  for (std::size_t s = 0; s < slots.size(); ++s) {
+    if (dropped[s]) slices.insert(slice_of(slots[s]));
+  }
+  std::vector<std::int64_t> left = view.left_out;
+  for (std::size_t s = 0; s < slots.size(); ++s) {
+    dropped[s] = slices.contains(slice_of(slots[s]));
+    left[slots[s].pod_set] += dropped[s] ? 0 : 1;
+  }
+  if (!gang.is_tree()) return meets_minimum(gang, *view.facts, left);
+  const std::vector<bool> met = met_groups(gang, *view.facts, left);
+  const std::vector<std::uint32_t> groups = groups_of_pod_sets(gang);
+  for (std::size_t s = 0; s < slots.size(); ++s)
+    dropped[s] = dropped[s] || !met[groups[slots[s].pod_set]];
+  return met[0];
+}
+
+void note_lost_nodes(const GangView& view, std::span<const Slot> slots, GangCondition& condition) {
+  for (const Slot& slot : slots) {
+    if (!slot.wanted) continue;
+    const topology::NodeRecord* node = view.node_of(slot.host);
+    if (node == nullptr || node->unschedulable || drain_taint(*node) != nullptr)
+      condition.lost_for_good = true;
+    if (node == nullptr || !node->usable() || !node->taints.empty()) condition.lost_node = true;
+  }
+}
+
+std::vector<SlotAnchor> anchors_of(const solver::Gang& gang, std::span<const Slot> slots) {
+  const std::vector<std::uint32_t> groups = groups_of_pod_sets(gang);
+  std::vector<std::vector<SharedDomain>> rules(groups.size());
+  for (std::size_t p = 0; p < rules.size(); ++p) rules[p] = shared_domains(gang, p, groups[p]);
+  std::map<std::tuple<std::string_view, std::string_view, std::int64_t>, Symbol> kept;
+  for (const Slot& slot : slots) {
+    for (const SharedDomain& rule : rules[slot.pod_set]) {
+      if (!slot.wanted) kept[{rule.level.view(), rule.owner, slot.rank / rule.size}] = slot.host;
+    }
+  }
+  std::vector<SlotAnchor> anchors(slots.size());
+  for (std::size_t s = 0; s < slots.size(); ++s) {
+    if (!slots[s].wanted) continue;
+    for (const SharedDomain& rule : rules[slots[s].pod_set]) {
+      const auto host = kept.find({rule.level.view(), rule.owner, slots[s].rank / rule.size});
+      if (host == kept.end()) {
+        anchors[s].chooses_domain = true;
+      } else if (anchors[s].host == Symbol()) {
+        std::tie(anchors[s].level, anchors[s].host) = std::tie(rule.level, host->second);
+      }
+    }
+  }
+  return anchors;
+}
+
+std::map<std::size_t, NodeLabels> disputed_domains(const GangView& view,
+                                                   const SlotMatching& matching) {
+  struct Vote {
+    std::map<std::string_view, std::pair<std::int64_t, std::int64_t>>
+        weights;  // running pods and slots
+    std::vector<std::size_t> slots;
+  };
+  const solver::Gang& gang = view.workload->gang;
+  const std::vector<std::uint32_t> groups = groups_of_pod_sets(gang);
+  std::map<std::size_t, std::vector<SharedDomain>> rules;
+  std::map<std::tuple<std::string_view, std::string_view, std::int64_t>, Vote> votes;
+  for (std::size_t s = 0; s < matching.slots.size(); ++s) {
+    const Slot& slot = matching.slots[s];
+    const auto [own, is_new] = rules.try_emplace(slot.pod_set);
+    if (is_new) own->second = shared_domains(gang, slot.pod_set, groups[slot.pod_set]);
+    const topology::NodeRecord* node = slot.wanted ? nullptr : view.node_of(slot.host);
+    const std::size_t pod = matching.pod_of[s];
+    for (const SharedDomain& rule : own->second) {
+      Vote& vote = votes[{rule.level.view(), rule.owner, slot.rank / rule.size}];
+      vote.slots.push_back(s);
+      if (node == nullptr) continue;
+      auto& [running, all] = vote.weights[node->labels.find(rule.level).value_or(Symbol()).view()];
+      running += pod != kNoPosition && view.pods[pod].state != ObservedPod::State::kWaiting ? 1 : 0;
+      ++all;
+    }
+  }
+  std::map<std::size_t, NodeLabels> disputed;
+  for (auto& [key, vote] : votes) {
+    if (vote.weights.size() < 2) continue;
+    vote.weights.erase("");
+    const auto most =
+        std::max_element(vote.weights.begin(), vote.weights.end(),
+                         [](const auto& a, const auto& b) { return a.second < b.second; });
+    for (const std::size_t s : vote.slots) disputed[s].emplace_back(std::get<0>(key), most->first);
+  }
+  return disputed;
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rules of a gang, applied to its slots: its minimum and its required domains.
+#pragma once
+
+#include <map>
+
+#include "actors/slots/deadlines.h"
+#include "actors/slots/slot_matching.h"
+
+namespace tessera::core {
+
+/// `pods` are by pod set. Finished pods count too.
+bool meets_minimum(const solver::Gang& gang, const GangFacts& facts,
+                   std::span<const std::int64_t> pods);
+
+/// Returns true if the tree has its minimum with `pods`, but an optional group that still has some
+/// of them is below its own, which it would meet with all its `slots`. Both are by pod set.
+bool has_broken_group(const solver::Gang& gang, const GangFacts& facts,
+                      std::span<const std::int64_t> pods, std::span<const std::int64_t> slots);
+
+/// Extends the marked slots by the rest of their slices, and of the groups that fall below their
+/// minimum. Returns false if the gang cannot do without them.
+bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
+                            std::vector<bool>& dropped);
+
+/// Fills in what the table of deadlines asks about the nodes of the open slots.
+void note_lost_nodes(const GangView& view, std::span<const Slot> slots, GangCondition& condition);
+
+/// Where the slots that keep their hosts require an open slot to go.
+struct SlotAnchor {
+  /// It must share the domain of this level with that host. Both are empty if no slot binds it.
+  Symbol level, host;
+  /// All slots that must share some domain with it are open, so the first to move would choose it.
+  bool chooses_domain = false;
+};
+/// The result has an entry for each slot.
+std::vector<SlotAnchor> anchors_of(const solver::Gang& gang, std::span<const Slot> slots);
+
+using NodeLabels = decltype(topology::NodeFilter::node_selector);
+
+/// Nodes can change their domain. Where slots that must share a domain no longer do, this returns
+/// for each of them the labels of the domain with most of their running pods.
+std::map<std::size_t, NodeLabels> disputed_domains(const GangView& view,
+                                                   const SlotMatching& matching);
+
+}  // namespace tessera::core
