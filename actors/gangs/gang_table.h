@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// GangTable: every gang of the engine, and where it is in its life: the only state machine of a
-// gang's lifecycle. The server stores what it decides.
+// GangTable: every gang of the engine, and where it is in its life. The server stores what it
+// decides. In a cluster, each gang also has an actor that follows its pods.
 //
 // One owner: Cycle, which passes on each numbered input and each admission. Phases move only here,
 // along the table of gang_phase.h. Deadlines (the end of a back-off, the last moment for pods to be

@@ -7,6 +7,7 @@
 #include <cctype>
 #include <filesystem>
 #include <regex>
+#include <set>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -186,6 +187,27 @@ TEST(Docs, IndexListsEveryPage) {
     const std::string target = "(" + page.substr(page.find('/') + 1) + ")";
     EXPECT_NE(index_page.find(target), std::string::npos) << "no link to " << page;
   }
+}
+
+TEST(Docs, TheArchitectureListsEachActor) {
+  const std::regex actor(
+      R"re((?:\(system|\{system_), "(\w+)"|\.spawn\("(\w+)"|class (\w+) : public caf::event_based|behavior (\w+)_shell\(.*Hooks)re");
+  const std::string page = read_file(source_file("docs/internals/architecture.md"));
+  std::set<std::string> names;
+  for (const char* folder : {"actors/runtime", "server/service", "server/kubernetes"}) {
+    for (const std::string& file : files_below(folder, {".h", ".cpp"})) {
+      for (const std::string& line : lines_of(read_file(source_file(file)))) {
+        const auto has = [&](const char* word) { return line.find(word) != std::string::npos; };
+        std::smatch found;
+        if ((has("system") || has("spawn") || has("caf::")) &&
+            std::regex_search(line, found, actor))
+          names.insert(found.format("$1$2$3$4"));
+      }
+    }
+  }
+  EXPECT_GE(names.size(), 16U);
+  for (const std::string& name : names)
+    EXPECT_NE(page.find("\n| `" + name + "`"), std::string::npos) << name;
 }
 
 TEST(Docs, TheReferenceNamesEachReason) {
