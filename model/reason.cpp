@@ -62,8 +62,7 @@ constexpr std::array<ReasonRow, static_cast<std::size_t>(kEnd)> kReasonRows = {{
     {kPodsNotReady, "PodsNotReady", "-", "-", "a container cannot start"},
     {kTerminating, "Terminating", "-", "-", "a pod is slow to end"},
     {kPreempted, "Preempted", "Preempted", "-", "the gang loses pods to a preemptor"},
-    {kShrinking, "Shrinking", "-", "-",
-     "the gang stops the pods of a part that has lost a node or a pod"},
+    {kShrinking, "Shrinking", "-", "-", "a part of the gang has lost a node or a pod"},
 }};
 
 constexpr bool has_each_reason_in_order() {
@@ -80,14 +79,7 @@ static_assert(kOutcomeNames.size() == static_cast<std::size_t>(Outcome::kInvalid
 }  // namespace
 
 std::span<const ReasonRow> reason_rows() { return kReasonRows; }
-
-std::string_view reason_name(Reason reason) {
-  return kReasonRows[static_cast<std::size_t>(reason)].name;
-}
-
-std::string_view reason_meaning(Reason reason) {
-  return kReasonRows[static_cast<std::size_t>(reason)].meaning;
-}
+const ReasonRow& row_of(Reason reason) { return kReasonRows[static_cast<std::size_t>(reason)]; }
 
 Reason reason_named(std::string_view name) {
   for (const ReasonRow& row : kReasonRows) {

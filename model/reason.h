@@ -56,10 +56,11 @@ struct ReasonRow {
 };
 /// Returns a row for each reason, in the order of the enum.
 std::span<const ReasonRow> reason_rows();
+const ReasonRow& row_of(Reason reason);
 
 /// "TopologyFit", "Quota", ...; kNone is "-".
-std::string_view reason_name(Reason reason);
-std::string_view reason_meaning(Reason reason);
+inline std::string_view reason_name(Reason reason) { return row_of(reason).name; }
+inline std::string_view reason_meaning(Reason reason) { return row_of(reason).meaning; }
 /// Returns kNone for any other name, such as that of an eviction.
 Reason reason_named(std::string_view name);
 

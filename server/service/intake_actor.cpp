@@ -12,13 +12,9 @@ namespace tessera::server {
 Result<Parcel> IntakeActor::start(std::unique_ptr<Scheduler> scheduler, std::uint64_t rows,
                                   const Setup& setup) {
   intake_.emplace(std::move(scheduler), rows, shared_.arrivals);
-  return configure(setup, *shared_.settings.get()).map([this] {
+  return configure(setup, *shared_.settings()).map([this] {
     return intake_->end_turn(shared_.clock.now(), Intake::Save::kNo);
   });
-}
-
-void IntakeActor::start_ticks() {
-  worker_.post([this] { plan_tick(); });
 }
 
 Result<void> IntakeActor::configure(const Setup& setup, const config::ServerSettings& settings) {

@@ -21,7 +21,9 @@ class IntakeActor {
   /// snapshot of `scheduler`. This call comes before all others.
   Result<Parcel> start(std::unique_ptr<Scheduler> scheduler, std::uint64_t rows,
                        const Setup& setup);
-  void start_ticks();
+  void start_ticks() {
+    worker_.post([this] { plan_tick(); });
+  }
   /// All calls that arrive before the end of the turn belong to one instant.
   void in_turn(std::function<void(Intake&)> call);
   /// Ends a turn with a snapshot.

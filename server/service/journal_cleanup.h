@@ -5,6 +5,7 @@
 #pragma once
 
 #include <algorithm>
+#include <tuple>
 
 #include "config/server_settings.h"
 #include "server/journal/journal.h"
@@ -32,8 +33,7 @@ class JournalCleanup {
   /// No snapshot can follow rows that are not durable, so the last one must do.
   void note_unwritable() { note_snapshot(needed_row_); }
   void finish(std::int64_t left_bytes) {
-    *this = {};
-    left_bytes_ = left_bytes;
+    std::tie(step_, left_bytes_, is_urgent_) = std::tuple(Step::kNone, left_bytes, false);
   }
 
   /// Returns true if all rows that a snapshot stands for are to be deleted now.

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/service/service.h"
 
-#include <atomic>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
-#include <optional>
 #include <utility>
 
 #include "server/http/clocks.h"
@@ -16,7 +14,6 @@
 namespace tessera::server {
 namespace {
 
-using config::kNanosPerSecond;
 using std::to_string;
 
 void tell_recovery(const Stored& stored) {
@@ -48,7 +45,7 @@ class Service::State {
 
   Result<void> start(std::unique_ptr<Journal> store, const Setup& setup,
                      const config::ServerSettings& settings) {
-    shared_.settings.set(settings);
+    shared_.set_settings(settings);
     mirrors_cluster_ = setup.role != ClusterRole::kNone;
     auto scheduler =
         std::make_unique<Scheduler>(measured_engines(shared_.metrics), shared_.options.version);
@@ -91,7 +88,7 @@ class Service::State {
     }
     // One line a minute: every gang fails while the receiver is down.
     if (steady_nanoseconds() < effects_quiet_until_) return;
-    effects_quiet_until_ = steady_nanoseconds() + 60 * kNanosPerSecond;
+    effects_quiet_until_ = steady_nanoseconds() + 60 * config::kNanosPerSecond;
     write_log(LogLevel::kWarning, "effect " + std::string(effect.name()) + " of " +
                                       effect.gang->workload->key() + " is tried again: " + fault);
   }
@@ -100,7 +97,7 @@ class Service::State {
     Metrics::Gauges gauges{
         queue_usage_with_kai(shared_.catalogue.state(false), *surveys_.reasons()),
         surveys_.room(),
-        shared_.settings.get()->per_domain == "true",
+        shared_.settings()->per_domain == "true",
         shared_.writable,
         shared_.reloaded,
         {{"reader", reader_.depth()},
@@ -122,7 +119,7 @@ class Service::State {
   Effects effects_{system_,
                    {shared_.options.courier, std::bind_front(&State::hear_of_effect, this)}};
   IntakeActor intake_{system_, shared_, [this](Parcel parcel) { journal_.add(std::move(parcel)); }};
-  JournalActor journal_{system_, {shared_, effects_, surveys_, [this] { intake_.save(); }}};
+  JournalActor journal_{system_, shared_, effects_, surveys_, [this] { intake_.save(); }};
 };
 
 Service::Service(std::unique_ptr<State> state) : state_(std::move(state)) {}
@@ -145,7 +142,7 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
   if (s->shared_.makes_room && !writes.empty())
     return done(
         api::refuse(429, "the disk is nearly full, and old rows are being deleted: try again"));
-  const auto settings = s->shared_.settings.get();
+  const auto settings = s->shared_.settings();
   const std::int64_t changes = std::ssize(writes), size = static_cast<std::int64_t>(bytes);
   const std::int64_t changes_before = s->shared_.open_changes.fetch_add(changes),
                      bytes_before = s->shared_.open_bytes.fetch_add(size);
@@ -188,7 +185,7 @@ void Service::order(std::vector<core::GangOrder> orders, std::optional<Visibilit
 void Service::reload(const Setup& setup, const config::ServerSettings& settings) {
   state_->intake_.reload(setup, settings);
   state_->journal_.flush();
-  state_->shared_.settings.set(settings);
+  state_->shared_.set_settings(settings);
 }
 
 void Service::note_refused_reload() { state_->shared_.reloaded = false; }

@@ -16,11 +16,9 @@
 
 #include "server/journal/journal.h"
 #include "server/service/intake.h"
-#include "server/service/metrics.h"
-#include "server/service/service_options.h"
+#include "server/service/shared_state.h"
 #include "server/views/overview.h"
 #include "server/views/survey.h"
-#include "server/views/watch_cache.h"
 
 namespace tessera::server {
 

@@ -5,35 +5,32 @@
 #include <atomic>
 #include <mutex>
 
+#include "server/scheduler/scheduler.h"
 #include "server/service/arrivals.h"
+#include "server/service/courier.h"
+#include "server/service/liveness.h"
 #include "server/service/metrics.h"
-#include "server/service/service_options.h"
 #include "server/views/server_clock.h"
 #include "server/views/watch_cache.h"
 
 namespace tessera::server {
 
-class SharedSettings {
- public:
-  std::shared_ptr<const config::ServerSettings> get() {
-    const std::lock_guard lock(mutex_);
-    return settings_;
-  }
-  void set(const config::ServerSettings& settings) {
-    const std::lock_guard lock(mutex_);
-    settings_ = std::make_shared<config::ServerSettings>(settings);
-  }
-
- private:
-  std::mutex mutex_;
-  std::shared_ptr<const config::ServerSettings> settings_;
+struct ServiceOptions {
+  std::string version;
+  Courier courier = {};                         // needed if there are effects
+  std::function<void()> on_change = {};         // the catalogue has moved on
+  std::function<void(Commit&)> on_commit = {};  // it is durable; its gangs and seats may be taken
+  std::shared_ptr<Liveness> liveness = std::make_shared<Liveness>();
+  /// Tests kill the process at these points: "append", "durable", "answered", "snapshot", "saved"
+  /// (after its last part) and "compact".
+  std::function<void(const char* point)> failpoint = {};
+  /// A planted bug, which the crash test must find: clients are answered before the commit.
+  bool answers_early = false;
+  bool allows_load_test = false;  // also beside real work
 };
 
 struct SharedState {
-  explicit SharedState(ServiceOptions given) : options(std::move(given)) {}
-
   const ServiceOptions options;
-  SharedSettings settings;
   Metrics metrics{options.version};
   ServerClock clock;
   WatchCache catalogue;
@@ -43,6 +40,20 @@ struct SharedState {
   std::atomic<bool> writable = true, reloaded = true;
   std::atomic<bool> saves = false;       // A snapshot is being written.
   std::atomic<bool> makes_room = false;  // The disk is nearly full until the cleanup ends.
+
+  explicit SharedState(ServiceOptions given) : options(std::move(given)) {}
+  std::shared_ptr<const config::ServerSettings> settings() {
+    const std::lock_guard lock(mutex_);
+    return settings_;
+  }
+  void set_settings(const config::ServerSettings& settings) {
+    const std::lock_guard lock(mutex_);
+    settings_ = std::make_shared<config::ServerSettings>(settings);
+  }
+
+ private:
+  std::mutex mutex_;
+  std::shared_ptr<const config::ServerSettings> settings_;
 };
 
 }  // namespace tessera::server

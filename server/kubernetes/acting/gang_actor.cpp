@@ -258,7 +258,8 @@ bool GangActor::awaits_nodes() {
   }
   refresh_status(0);
   GangStatus status = start_.status;
-  status.set(RecordPhase::kWaiting, core::Reason::kAdmissionCheck, std::move(step->message));
+  std::tie(status.phase, status.reason, status.message) = std::tuple(
+      RecordPhase::kWaiting, reason_name(core::Reason::kAdmissionCheck), std::move(step->message));
   if (!record(status, Lane::kUrgent)) return true;
   tell(status);
   notices_.write_conditions(members(), *calls_);
@@ -365,7 +366,8 @@ void GangActor::describe_trouble() {
       pod != seen.end())
     trouble.add(core::Reason::kBypassed, bypassed_text(*gang_->workload, **pod));
   GangStatus& status = start_.status;
-  status.set(RecordPhase::kAdmitted, trouble.reason, trouble.message);
+  std::tie(status.phase, status.message) = std::tuple(RecordPhase::kAdmitted, trouble.message);
+  status.reason = trouble.exists() ? core::reason_name(trouble.reason) : "";
   tell(record_.refusal().empty()
            ? status
            : GangStatus::of(RecordPhase::kAdmitted, core::Reason::kInvalid, record_.refusal()));

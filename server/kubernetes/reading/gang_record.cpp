@@ -26,9 +26,8 @@ namespace {
 constexpr std::array kPhaseNames = {"", "Waiting", "Admitted", "Evicting", "Finished"};
 
 RecordPhase phase_named(std::string_view name) {
-  const auto* const found = std::find(kPhaseNames.begin(), kPhaseNames.end(), name);
-  return found == kPhaseNames.end() ? RecordPhase::kNone
-                                    : static_cast<RecordPhase>(found - kPhaseNames.begin());
+  const auto at = std::find(kPhaseNames.begin(), kPhaseNames.end(), name) - kPhaseNames.begin();
+  return at == std::ssize(kPhaseNames) ? RecordPhase::kNone : static_cast<RecordPhase>(at);
 }
 
 using api::Json;

@@ -59,14 +59,7 @@ struct GangStatus {
   std::string profile = {};  // This is Summary::profile.
 
   static GangStatus of(RecordPhase phase, core::Reason reason, std::string message) {
-    GangStatus status;
-    status.set(phase, reason, std::move(message));
-    return status;
-  }
-  void set(RecordPhase new_phase, core::Reason why, std::string text) {
-    phase = new_phase;
-    reason = why == core::Reason::kNone ? "" : core::reason_name(why);
-    message = std::move(text);
+    return {phase, std::string(core::reason_name(reason)), std::move(message)};
   }
   bool has_restarts() const {
     return admission && (progress.since(core::Wait::kRestart) != 0 || progress.restart_time > 0);
