@@ -51,6 +51,7 @@ class GuardedNamespace(ClusterCase):
             self.assertIn("gate", self.refusal("plain", client=client, schedulerName="other"))
         forged = {"annotations": {"tessera.dev/cluster-queue": "other"}}
         self.assertIn("annotations", self.refusal("gate", forged))
+        self.assertEqual(self.refusal("gate", {"annotations": {"tessera.dev/rank": "3"}}), "")
         self.set_label(None)
         self.until("the guard to end", lambda: not self.refusal("plain", nodeName="n"))
 

@@ -65,6 +65,16 @@ spec:
       Only Tessera may set or change the annotations gang, cluster-queue, flavors,
       flavor-tolerations, slot and term of tessera.dev on a pod in this namespace.
     reason: Forbidden
+  # A new pod may have these, because `tessera group --pods` prints them. Its release rewrites them.
+  - expression: >-
+      oldObject == null || ["rank", "gang-path", "segment-index"].all(name,
+        object.metadata.?annotations[?("tessera.dev/" + name)] ==
+        oldObject.metadata.?annotations[?("tessera.dev/" + name)]) ||
+      variables.isChangedByAdministrator
+    message: >-
+      Only Tessera may change the annotations rank, gang-path and segment-index of tessera.dev on a
+      pod in this namespace.
+    reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
