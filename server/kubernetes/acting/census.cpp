@@ -4,10 +4,8 @@
 #include <numeric>
 #include <set>
 
-#include "actors/capacity/cluster.h"
 #include "actors/slots/gang_rules.h"
 #include "ingest/kinds/registry.h"
-#include "topology/nodes/locks.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -33,74 +31,6 @@ bool lacks_slots(const SlotTracker& slots, const Census& pods, const core::GangP
       pods.began &&
       sound >= std::min(progress.size, workload.total_pods() - finished_in(slots.facts()));
   return !has_its_size && !core::meets_minimum(workload.gang, slots.facts(), review.sound);
-}
-
-/// The slots preempt only for pods that exist, and only if the gang then has its minimum.
-core::RepairTerms::Stage stage_of_preemption(const SlotTracker& slots, const Census& pods,
-                                             bool restarts) {
-  using enum core::RepairTerms::Stage;
-  const core::Workload& workload = *slots.view().workload;
-  const core::SlotReview& review = slots.result();
-  std::vector<std::int64_t> repaired = review.sound;
-  for (const core::Slot& slot : review.slots) repaired[slot.pod_set] += slot.wanted ? 1 : 0;
-  const std::vector<core::ObservedPod>& seen = slots.view().pods;
-  const bool has_held_pod =
-      std::any_of(seen.begin(), seen.end(), [](const auto& each) { return each.held; });
-  if (has_held_pod || !core::meets_minimum(workload.gang, slots.facts(), repaired)) return kHolds;
-  // A StatefulSet may create a pod only after the previous one is ready. In a restart, that one
-  // waits for the open slots even if it has a host.
-  const bool has_blocked_pod = restarts ? pods.seated > 0
-                                        : std::count(review.steps.begin(), review.steps.end(),
-                                                     core::PodStep::kAwaitHost) > 0;
-  const bool creates_rest_later = !makes_all_pods_at_once(workload) &&
-                                  !workload.is_made_of_pods() && !pods.terminating &&
-                                  slots.outsiders().empty() && has_blocked_pod;
-  return pods.seated == pods.slots || creates_rest_later ? kPreempts : kAwaitsPods;
-}
-
-/// A slot without a charge is that of a rank that had finished.
-bool has_larger_pod(const core::Slot& slot) {
-  return !slot.charged->request.empty() &&
-         core::exceeds(slot.wanted->request, slot.charged->request);
-}
-
-/// Returns true if the slot is open because its pod asks for more, or for other nodes.
-bool has_changed_pod(const core::Slot& slot, const core::GangView& view) {
-  if (!slot.wanted || slot.charged->request.empty()) return false;
-  if (has_larger_pod(slot)) return true;
-  const topology::NodeRecord* node = view.node_of(slot.host);
-  if (node == nullptr) return false;
-  const std::vector<topology::Toleration> any_taint{
-      {{}, topology::TolerationOperator::kExists, {}, {}, {}}};
-  return topology::test_node(*node, slot.wanted->filter, any_taint).cause !=
-         topology::FilterCause::kNone;
-}
-
-bool is_on_broken_node(const core::Slot& slot, const core::GangView& view) {
-  const topology::NodeRecord* node = view.node_of(slot.host);
-  if (node == nullptr || !core::is_healthy(*node)) return true;
-  const std::vector<std::string>& suspects = view.facts->suspect_nodes;
-  const bool rejects_pods =
-      std::count(suspects.begin(), suspects.end(), node->name.view()) > 0 ||
-      std::count(view.rejecting_hosts.begin(), view.rejecting_hosts.end(), slot.host) > 0;
-  const topology::NodeFilter tolerations{slot.wanted->filter.tolerations, {}, {}, {}};
-  return rejects_pods ||
-         core::exceeds(topology::without_locks(slot.charged->request), node->allocatable) ||
-         topology::test_node(*node, tolerations, view.flavors[slot.pod_set].tolerations).cause !=
-             topology::FilterCause::kNone;
-}
-
-/// Returns true if a slot is open because its node is broken, and none because its pod has changed.
-bool has_node_failure(const SlotTracker& slots) {
-  bool has_failure = false;
-  for (const core::Slot& slot : slots.result().slots) {
-    if (!slot.wanted) continue;
-    const bool is_broken = is_on_broken_node(slot, slots.view());
-    // The filter of a pod also refuses a broken node that it is to avoid.
-    if (is_broken ? has_larger_pod(slot) : has_changed_pod(slot, slots.view())) return false;
-    has_failure = has_failure || is_broken;
-  }
-  return has_failure;
 }
 
 bool awaits_devices(const Pod& pod, const NodeRoom& nodes) {
@@ -200,6 +130,22 @@ void add_member_rules(const Mirror& mirror, const SlotTracker& slots, core::Gang
 }
 
 }  // namespace
+
+bool has_larger_pod(const core::Slot& slot) {
+  return !slot.charged->request.empty() &&
+         core::exceeds(slot.wanted->request, slot.charged->request);
+}
+
+bool has_changed_pod(const core::Slot& slot, const core::GangView& view) {
+  if (!slot.wanted || slot.charged->request.empty()) return false;
+  if (has_larger_pod(slot)) return true;
+  const topology::NodeRecord* node = view.node_of(slot.host);
+  if (node == nullptr) return false;
+  const std::vector<topology::Toleration> any_taint{
+      {{}, topology::TolerationOperator::kExists, {}, {}, {}}};
+  return topology::test_node(*node, slot.wanted->filter, any_taint).cause !=
+         topology::FilterCause::kNone;
+}
 
 std::vector<bool> slots_to_free(const Mirror& mirror, const SlotTracker& slots) {
   const core::SlotReview& review = slots.result();
@@ -306,41 +252,6 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
   out.has_added_pods = progress.ran && pods.bound >= progress.size;
   if (workload.is_made_of_pods()) add_member_rules(mirror, slots, out);
   return out;
-}
-
-core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
-                               const core::GangCondition& condition,
-                               const core::GangProgress& progress, const config::Profile& profile,
-                               std::int64_t now) {
-  using enum core::RepairTerms::Stage;
-  const core::SlotReview& review = slots.result();
-  const bool is_damaged =
-      (condition.runs || condition.restarts) && condition.lacks_slots &&
-      std::any_of(review.slots.begin(), review.slots.end(),
-                  [](const core::Slot& each) { return each.wanted != nullptr; });
-  core::RepairTerms terms{.without_failure = (condition.lacks_slots || condition.lacks_members) &&
-                                             !has_node_failure(slots)};
-  if (!is_damaged || profile.open_slots == config::OpenSlots::kMove) return terms;
-  terms.stage = kHolds;
-  const std::int64_t since = progress.since(core::Wait::kSlots);
-  const bool is_late =
-      since != 0 && profile.replacement_max_wait > 0 && now - since >= profile.replacement_max_wait;
-  if (is_late && condition.runs && condition.keeps_pods && !condition.awaits_victims) {
-    terms.stage = kOverdue;
-  } else if (since != 0 && !review.changed && profile.open_slots == config::OpenSlots::kPreempt) {
-    terms.stage = stage_of_preemption(slots, pods, condition.restarts);
-  }
-  if (condition.restarts) {
-    const std::vector<core::ObservedPod>& seen = slots.view().pods;
-    terms.moves_whole =
-        !pods.terminating &&
-        std::none_of(seen.begin(), seen.end(), std::mem_fn(&core::ObservedPod::has_own_nodes));
-    return terms;
-  }
-  const bool pods_start_singly =
-      terms.stage == kOverdue || ingest::control_of(*slots.view().workload).has_stable_pods;
-  if (pods_start_singly) terms.independent = review.awaited_by_pods;
-  return terms;
 }
 
 /// The scheduler itself sees when each slot has a ready pod. A pod set without any pod may come

@@ -24,6 +24,10 @@ struct Census {
   bool any_runs() const { return running > 0 || has_former_members; }
 };
 
+/// A slot without a charge is that of a rank that had finished.
+bool has_larger_pod(const core::Slot& slot);
+/// Returns true if the slot is open because its pod asks for more, or for other nodes.
+bool has_changed_pod(const core::Slot& slot, const core::GangView& view);
 /// Returns true if the node of a released pod can still take it.
 bool can_reach_its_node(const Mirror& mirror, const Pod& pod);
 Census count_pods(const SlotTracker& slots, const NodeRoom& nodes);
@@ -36,11 +40,6 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
                                  const config::Profile& profile);
 /// Marks the empty slots that the gang can do without, beginning with the highest ranks.
 std::vector<bool> slots_to_free(const Mirror& mirror, const SlotTracker& slots);
-/// `now` is a wall time.
-core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
-                               const core::GangCondition& condition,
-                               const core::GangProgress& progress, const config::Profile& profile,
-                               std::int64_t now);
 /// Returns true if the gang has met waitForPodsReady, although not every slot has a ready pod.
 bool counts_as_ready(const Mirror& mirror, const core::WorkloadState& gang,
                      const SlotTracker& slots, const Census& pods, bool only_batch_jobs);

@@ -4,6 +4,7 @@
 #include "actors/capacity/state_hash.h"
 #include "actors/slots/gang_rules.h"
 #include "server/kubernetes/acting/gang_messages.h"
+#include "server/kubernetes/acting/repair_terms.h"
 #include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/reading/admission_record.h"
 

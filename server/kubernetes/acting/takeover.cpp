@@ -6,7 +6,7 @@
 
 #include "ingest/kinds/registry.h"
 #include "ingest/workloads/workload_admission.h"
-#include "server/kubernetes/acting/census.h"
+#include "server/kubernetes/acting/repair_terms.h"
 #include "server/objects/members.h"
 #include "topology/nodes/locks.h"
 

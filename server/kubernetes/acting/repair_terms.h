@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says how far the planner may go to repair the open slots of a gang. The function is pure.
+#pragma once
+
+#include "server/kubernetes/acting/census.h"
+
+namespace tessera::kubernetes {
+
+/// `now` is a wall time.
+core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
+                               const core::GangCondition& condition,
+                               const core::GangProgress& progress, const config::Profile& profile,
+                               std::int64_t now);
+
+}  // namespace tessera::kubernetes
