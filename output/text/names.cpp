@@ -230,16 +230,6 @@ std::string short_placement(const solver::FlavorView& view,
   return out.size() <= most ? out : count;
 }
 
-std::int64_t domains_used(const solver::FlavorView& view, std::span<const solver::LeafPods> leaves,
-                          int level) {
-  if (level < 0) return 0;
-  std::set<DomainId> used;
-  for (const solver::LeafPods& leaf : leaves) {
-    used.insert(view.tree().ancestor(view.tree().domain_of(leaf.leaf), level));
-  }
-  return static_cast<std::int64_t>(used.size());
-}
-
 std::string age_text(std::int64_t seconds) {
   if (seconds < 0) seconds = 0;  // Clocks differ, an age is never negative
   const std::int64_t minutes = seconds / 60, hours = minutes / 60, days = hours / 24;

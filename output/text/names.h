@@ -43,10 +43,6 @@ std::string short_placement(const solver::FlavorView& view,
                             std::span<const solver::LeafPods> leaves, HostNames names,
                             std::size_t most);
 
-/// Number of distinct domains of `level` that hold pods.
-std::int64_t domains_used(const solver::FlavorView& view, std::span<const solver::LeafPods> leaves,
-                          int level);
-
 /// "5m12s", "2h05m", "3d4h": an age in kubectl's manner.
 std::string age_text(std::int64_t seconds);
 

@@ -41,16 +41,8 @@ void IntakeActor::in_turn(std::function<void(Intake&)> call) {
   });
 }
 
-void IntakeActor::save() {
-  worker_.post([this] {
-    turn_began_ = steady_nanoseconds();
-    end_turn(Intake::Save::kAlways);
-  });
-}
-
 void IntakeActor::reload(const Setup& setup, const config::ServerSettings& settings) {
   worker_.run([&] {
-    turn_began_ = steady_nanoseconds();
     end_turn(Intake::Save::kNo);
     shared_.reloaded = configure(setup, settings).has_value();
     end_turn(Intake::Save::kNo);
@@ -59,7 +51,6 @@ void IntakeActor::reload(const Setup& setup, const config::ServerSettings& setti
 
 void IntakeActor::stop() {
   worker_.run([this] {
-    turn_began_ = steady_nanoseconds();
     end_turn(Intake::Save::kNo);
     end_turn(Intake::Save::kIfChanged);
     stopped_ = true;
@@ -69,7 +60,7 @@ void IntakeActor::stop() {
 void IntakeActor::end_turn(Intake::Save save) {
   if (stopped_) return;
   const Liveness::Turn turn(*shared_.options.liveness);
-  turn_open_ = false;
+  if (!std::exchange(turn_open_, false)) turn_began_ = steady_nanoseconds();
   Parcel parcel = intake_->end_turn(shared_.clock.now(), save);
   plan_tick();
   if (!parcel.commit.rows.empty())

@@ -27,7 +27,9 @@ class IntakeActor {
   /// All calls that arrive before the end of the turn belong to one instant.
   void in_turn(std::function<void(Intake&)> call);
   /// Ends a turn with a snapshot.
-  void save();
+  void save() {
+    worker_.post([this] { end_turn(Intake::Save::kAlways); });
+  }
   /// These two return when their last parcel is delivered.
   void reload(const Setup& setup, const config::ServerSettings& settings);
   void stop();

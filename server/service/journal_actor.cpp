@@ -56,10 +56,6 @@ bool JournalActor::stop() {
   return is_durable;
 }
 
-void JournalActor::at(const char* failpoint) const {
-  if (shared_.options.failpoint) shared_.options.failpoint(failpoint);
-}
-
 void JournalActor::queue(Parcel parcel) {
   Rows rows = std::exchange(parcel.commit.rows, {});
   std::move(rows.begin(), rows.end(), std::back_inserter(rows_));

@@ -44,7 +44,9 @@ class JournalActor {
   std::int64_t depth() const { return worker_.depth(); }
 
  private:
-  void at(const char* failpoint) const;
+  void at(const char* failpoint) const {
+    if (shared_.options.failpoint) shared_.options.failpoint(failpoint);
+  }
   void queue(Parcel parcel);
   void commit();
   bool append();

@@ -14,16 +14,15 @@
 namespace tessera::server {
 namespace {
 
-using std::to_string;
-
 void tell_recovery(const Stored& stored) {
   if (stored.cut > 0)
-    write_log(LogLevel::kWarning, "the journal has a torn tail: " + to_string(stored.cut) +
-                                      " rows after row " + to_string(stored.last) + " are cut");
+    write_log(LogLevel::kWarning, "the journal has a torn tail: " + std::to_string(stored.cut) +
+                                      " rows after row " + std::to_string(stored.last) +
+                                      " are cut");
   if (stored.damaged_snapshots > 0)
     write_log(LogLevel::kWarning, "a snapshot is damaged: older rows stand in for it");
-  write_log(LogLevel::kInfo, "recovered up to row " + to_string(stored.last) + ", " +
-                                 to_string(stored.last - stored.snapshot) +
+  write_log(LogLevel::kInfo, "recovered up to row " + std::to_string(stored.last) + ", " +
+                                 std::to_string(stored.last - stored.snapshot) +
                                  " rows after the snapshot");
 }
 

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Says how far the planner may go to repair the open slots of a gang. The function is pure.
+// Says how far the planner may go to repair the open slots of a gang at the wall time `now`. Pure.
 #pragma once
 
 #include "server/kubernetes/acting/census.h"
 
 namespace tessera::kubernetes {
 
-/// `now` is a wall time.
 core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
                                const core::GangCondition& condition,
                                const core::GangProgress& progress, const config::Profile& profile,
