@@ -44,9 +44,9 @@ constexpr bool comes_first(First first, std::int64_t a, std::int64_t b) {
     case First::kTighter:
       return a < b;
     case First::kRoomier:
-      return a > b;
+      break;
   }
-  return false;
+  return a > b;
 }
 
 struct Ordering : DomainOrder {
