@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Says how far the planner may go to repair the open slots of a gang at the wall time `now`. Pure.
+// Says how far the planner may go to repair the open slots of a gang. `now` is a wall time.
 #pragma once
 
 #include "server/kubernetes/acting/census.h"
