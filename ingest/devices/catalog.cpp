@@ -67,11 +67,12 @@ DeviceUse DeviceCatalog::use_of(const ClaimObject::Request& request,
   const bool has_own_set = sets.contains(request.set());
   const Set& of_class = sets.at({request.device_class, 0});
   const Set& own = has_own_set ? sets.at(request.set()) : of_class;
-  if (!has_own_set) ignored.emplace_back("CEL selectors beyond the limit on different selectors");
+  if (!has_own_set && of_class.stands_for_subsets)
+    ignored.emplace_back("CEL selectors beyond the limit on different selectors");
   if (!of_class.is_exact) {
     ignored.push_back("a CEL term outside Tessera's subset, of DeviceClass " +
                       request.device_class);
-  } else if (!own.is_exact) {
+  } else if (!request.selector.is_exact()) {
     ignored.emplace_back("a CEL term outside Tessera's subset");
   }
   if (!own.failure.empty() || !of_class.failure.empty()) {

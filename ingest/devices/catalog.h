@@ -29,7 +29,8 @@ struct DeviceCatalog {
     /// These are the fewest and the most devices on a node that has any. They are 0 unless some
     /// request takes all of them.
     std::int64_t least = 0, most = 0;
-    std::string failure = {};  // This says why its selector fails on a device.
+    std::string failure = {};         // This says why its selector fails on a device.
+    bool stands_for_subsets = false;  // DeviceSet describes this.
     friend bool operator==(const Set&, const Set&) = default;
   };
 

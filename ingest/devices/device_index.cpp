@@ -95,21 +95,40 @@ void DeviceIndex::set_rule(const std::string& name, std::optional<TaintRuleObjec
 }
 
 void DeviceIndex::set_template(const Name& name, std::optional<ClaimObject> record) {
-  replace(templates_, name, std::move(record));
+  const bool is_used = templates_.contains(name) && unused_templates_.erase(name) == 0;
+  if (record && !is_used) unused_templates_.insert(name);
+  replace(templates_, name, std::move(record), is_used);
+}
+
+void DeviceIndex::use_template(const Name& name) {
+  if (unused_templates_.erase(name) == 0) return;
+  has_other_sets_ |= wanted_.count(templates_.at(name), 1, true);
+  wanted_.count(templates_.at(name), -1, false);
+}
+
+void DeviceIndex::use_resource(Symbol resource) {
+  const auto gives_it = [&](const ClaimObject::Request& each) {
+    const auto set = topology::device_set_resource(each.device_class, each.selector.hash());
+    return resource == (each.takes_all ? topology::whole_set_resource(set) : set);
+  };
+  for (const Name& name : std::set<Name>(unused_templates_)) {
+    const std::vector<ClaimObject::Request>& requests = templates_.at(name).requests;
+    if (std::any_of(requests.begin(), requests.end(), gives_it)) use_template(name);
+  }
 }
 
 void DeviceIndex::set_claim(const Name& name, std::optional<ClaimObject> record) {
   note_allocation(name, false);
-  replace(claims_, name, std::move(record));
+  replace(claims_, name, std::move(record), true);
   note_allocation(name, true);
   changes_.claims.insert(name);
 }
 
 void DeviceIndex::replace(std::map<Name, ClaimObject>& all, const Name& name,
-                          std::optional<ClaimObject> record) {
+                          std::optional<ClaimObject> record, bool is_used) {
   const auto old = all.extract(name);
-  if (record) has_other_sets_ |= wanted_.count(all[name] = *std::move(record), 1);
-  if (old) has_other_sets_ |= wanted_.count(old.mapped(), -1);
+  if (record) has_other_sets_ |= wanted_.count(all[name] = *std::move(record), 1, is_used);
+  if (old) has_other_sets_ |= wanted_.count(old.mapped(), -1, is_used);
 }
 
 void DeviceIndex::note_allocation(const Name& name, bool holds) {
@@ -158,6 +177,7 @@ void DeviceIndex::follow_sets() {
     const auto old = outdated.find(key);
     if (old != outdated.end() && old->second.device_class == set.device_class &&
         old->second.demand == set.demand) {
+      old->second.stands_for_subsets = set.stands_for_subsets;
       sets_.insert(outdated.extract(old));
     } else {
       added.push_back(&(sets_[key] = {std::move(set)}));
@@ -313,6 +333,7 @@ DeviceCatalog DeviceIndex::catalog() const {
         out.sets[key] = {set.resource, set.device_class->extended_resource,
                          !sizes.empty() && set.other_than_gpus == 0,
                          set.selector.is_exact() && set.device_class->selector.is_exact()};
+    own.stands_for_subsets = set.stands_for_subsets;
     if (!set.failures.empty()) own.failure = set.failures.begin()->first;
     if (set.demand != DeviceSet::Demand::kAll) continue;
     own.least = sizes.empty() ? 1 : sizes.begin()->first;

@@ -3,7 +3,7 @@
 // that has it (docs/internals/devices.md). It has one owner.
 //
 // Selectors are evaluated only in settle(), for the nodes and sets that have changed. All answers
-// are valid after settle(), and depend only on the objects that exist.
+// are valid after settle(), and depend only on the objects that exist and the templates in use.
 #pragma once
 
 #include <unordered_map>
@@ -33,6 +33,11 @@ class DeviceIndex {
   void set_rule(const std::string& name, std::optional<TaintRuleObject> record);
   void set_template(const Name& name, std::optional<ClaimObject> record);
   void set_claim(const Name& name, std::optional<ClaimObject> record);
+  /// The sets of a template are counted from this call until the template is removed.
+  void use_template(const Name& name);
+  /// Uses the templates that would give nodes this resource.
+  void use_resource(topology::Symbol resource);
+  bool has_unused_template(const Name& name) const { return unused_templates_.contains(name); }
 
   bool is_settled() const {
     return !has_other_sets_ && changes_.nodes.empty() && changes_.claims.empty();
@@ -75,7 +80,7 @@ class DeviceIndex {
   };
 
   void replace(std::map<Name, ClaimObject>& all, const Name& name,
-               std::optional<ClaimObject> record);
+               std::optional<ClaimObject> record, bool is_used);
   void note_allocation(const Name& name, bool holds);
   void mark(const std::string& node);
   void follow_sets();
@@ -99,6 +104,7 @@ class DeviceIndex {
   DeviceClasses classes_;
   std::map<std::string, TaintRuleObject> taint_rules_;
   std::map<Name, ClaimObject> claims_, templates_;
+  std::set<Name> unused_templates_;
   WantedSets wanted_;
   std::map<DeviceSetKey, CountedSet> sets_;
   std::unordered_map<std::string, Node> nodes_;

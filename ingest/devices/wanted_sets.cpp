@@ -8,15 +8,18 @@
 
 namespace tessera::ingest {
 
-bool WantedSets::count(const ClaimObject& claim, int sign) {
+bool WantedSets::count(const ClaimObject& claim, int sign, bool is_used) {
   bool changes = false;
   std::map<DeviceSetKey, Wanted>& sets = by_namespace_[claim.namespace_name];
   for (const ClaimObject::Request& request : claim.requests) {
     Wanted& wanted = sets.try_emplace(request.set(), Wanted{request.selector}).first->second;
-    wanted.requests += sign;
-    wanted.requests_for_all += request.takes_all ? sign : 0;
-    const std::int64_t like_it = request.takes_all ? wanted.requests_for_all : wanted.requests;
-    changes = changes || like_it == std::max(0, sign);
+    const auto add = [&](std::int64_t& number) {
+      number += sign;
+      changes = changes || number == std::max(0, sign);
+    };
+    add(wanted.requests);
+    if (is_used) add(wanted.uses);
+    if (is_used && request.takes_all) add(wanted.uses_of_all);
     if (wanted.requests == 0) sets.erase(request.set());
   }
   if (sets.empty()) by_namespace_.erase(claim.namespace_name);
@@ -52,11 +55,16 @@ std::map<DeviceSetKey, DeviceSet> WantedSets::choose(const DeviceClasses& classe
     const bool is_within_limits =
         turn <= kMostOfNamespace && chosen.size() < classes.size() + kMostInAll;
     if (is_within_limits && !chosen.contains(key)) add(key, wanted.selector);
+    if (wanted.uses == 0) continue;
     DeviceSet& of_class = chosen.at({key.first, 0});
     DeviceSet& own = chosen.contains(key) ? chosen.at(key) : of_class;
     of_class.demand = std::max(of_class.demand, kSome);
-    own.demand = std::max(own.demand, wanted.requests_for_all > 0 ? kAll : kSome);
+    of_class.stands_for_subsets = of_class.stands_for_subsets || !chosen.contains(key);
+    own.demand = std::max(own.demand, wanted.uses_of_all > 0 ? kAll : kSome);
   }
+  std::erase_if(chosen, [](const auto& each) {
+    return !each.second.selector.empty() && each.second.demand == kNone;
+  });
   return chosen;
 }
 

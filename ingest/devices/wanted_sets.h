@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // WantedSets: the device sets that claims and templates name, and which of them are counted. The
-// choice depends only on the objects that exist, and not on their order.
+// choice does not depend on the order of the objects. A template that nothing uses keeps its place
+// within the limits, but its sets are not counted.
 #pragma once
 
 #include <map>
@@ -19,6 +20,7 @@ struct DeviceSet {
   DeviceSelector selector = {};
   Demand demand = Demand::kNone;
   topology::Symbol resource = {};
+  bool stands_for_subsets = false;  // Requests of this class have selectors beyond the limits.
 
   bool may_match(std::string_view driver, const Device& device, FieldTrust trust) const {
     return device_class->selector.may_match(driver, device.fields, trust) &&
@@ -41,14 +43,15 @@ class WantedSets {
   static constexpr std::size_t kMostOfNamespace = 32, kMostInAll = 256;
 
   /// A claim has come (1) or gone (-1). Returns true if that may change choose().
-  bool count(const ClaimObject& claim, int sign);
+  bool count(const ClaimObject& claim, int sign, bool is_used);
   /// The result also has a set without selectors for every class.
   std::map<DeviceSetKey, DeviceSet> choose(const DeviceClasses& classes) const;
 
  private:
   struct Wanted {
     DeviceSelector selector;
-    std::int64_t requests = 0, requests_for_all = 0;
+    std::int64_t requests = 0;
+    std::int64_t uses = 0, uses_of_all = 0;  // These leave out the templates that nothing uses.
   };
 
   std::map<std::string, std::map<DeviceSetKey, Wanted>> by_namespace_;

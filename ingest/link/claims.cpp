@@ -196,8 +196,9 @@ void settle_devices(ReadContext& context, const config::Settings& settings) {
   for (const ClaimObject& each : context.claims) {
     if (each.kind == ClaimObject::Kind::kClaim)
       index->set_claim({each.namespace_name, each.name}, each);
-    if (each.kind == ClaimObject::Kind::kTemplate)
-      index->set_template({each.namespace_name, each.name}, each);
+    if (each.kind != ClaimObject::Kind::kTemplate) continue;
+    index->set_template({each.namespace_name, each.name}, each);
+    index->use_template({each.namespace_name, each.name});
   }
   for (std::size_t i = 0; i < context.slices.size(); ++i)
     index->set_slice(std::to_string(i), std::move(context.slices[i]));

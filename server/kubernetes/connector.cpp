@@ -103,6 +103,8 @@ class Connector::State : public Mirror::Listener {
     if (commit.basis) follow(*commit.basis);
     use_store_.take(commit);
     for (const auto& [before, after] : commit.gangs) {
+      mirror_.note_requests(after, 1);
+      mirror_.note_requests(before, -1);
       gangs_.take(before, after);
       if (after && (!before || before->workload != after->workload)) manifest_warnings_.add(*after);
     }

@@ -10,6 +10,7 @@
 
 #include "ingest/devices/device_index.h"
 #include "ingest/kinds/declared/resource_interface.h"
+#include "ingest/kinds/registry.h"
 #include "ingest/link/batch.h"
 #include "ingest/link/caps.h"
 #include "ingest/link/topologies.h"
@@ -126,6 +127,12 @@ bool ClusterObjects::set_devices(const Object& object, bool deleted) {
   const bool was_of_user = is_of_user(devices_->find_claim({object.namespace_name, object.name}));
   ingest::update_index(object.kind->kind, object.namespace_name, object.name, std::move(alone),
                        *devices_);
+  if (object.kind->kind == "ResourceClaimTemplate") {
+    const ingest::DeviceIndex::Name name{object.namespace_name, object.name};
+    const std::uint64_t tie = claim_tie(object.namespace_name, object.name);
+    unused_templates_.erase(tie);
+    if (devices_->has_unused_template(name)) unused_templates_[tie] = name;
+  }
   if (object.kind->kind != "ResourceClaim") return object.kind->is_claim();
   return was_of_user || is_of_user(devices_->find_claim({object.namespace_name, object.name}));
 }
@@ -134,7 +141,19 @@ void ClusterObjects::set_slice(const std::string& name, ingest::SliceObject slic
   devices_->set_slice(name, std::move(slice));
 }
 
+void ClusterObjects::use_templates(const Ties& wanted) {
+  if (unused_templates_.empty()) return;
+  for (const std::uint64_t tie : wanted) {
+    if (const auto found = unused_templates_.extract(tie)) devices_->use_template(found.mapped());
+  }
+}
+
+void ClusterObjects::use_all_templates() {
+  for (const auto& each : std::exchange(unused_templates_, {})) devices_->use_template(each.second);
+}
+
 void ClusterObjects::settle_devices() {
+  if (std::exchange(has_new_rules_, false)) use_all_templates();
   if (devices_->is_settled()) return;
   const ingest::DeviceIndex::Changes changes = devices_->settle();
   for (const std::string& each : changes.nodes) {
@@ -206,6 +225,8 @@ void ClusterObjects::set_definition(const Object& object, bool deleted) {
     add_api_kind(document->group, document->kind, document->version);
   redefines_ = true;
   if (of_claims) return;
+  has_new_rules_ = has_new_rules_ || kind.kind == "ResourceInterface" ||
+                   ingest::find_workload_kind(object.kind->group, object.kind->kind) != nullptr;
   if (!unreadable_.empty() && defines_queues(*object.kind)) stale_.all = true;
   const bool is_default_queue = kind.kind == "LocalQueue" && object.name == ingest::kDefaultName;
   if (kind.kind == "LimitRange" || is_default_queue) {

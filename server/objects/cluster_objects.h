@@ -76,6 +76,9 @@ class ClusterObjects {
   void set_definition(const Object& object, bool deleted);
   /// Does the same for a ResourceSlice that has been read.
   void set_slice(const std::string& name, ingest::SliceObject slice);
+  /// Nodes offer the device sets of a claim template only once an object wants its claim_tie().
+  void use_templates(const Ties& wanted);
+  void use_all_templates();
   ClusterChanges derive();
   /// After derive(): the levels that all gangs name, sorted. Gives the new definitions if that
   /// changes a derived topology. How objects are read does not depend on it.
@@ -113,9 +116,12 @@ class ClusterObjects {
   /// Names by hostname, of the nodes whose name is not their hostname.
   std::unordered_multimap<topology::Symbol, topology::Symbol> names_;
   const std::shared_ptr<ingest::DeviceIndex> devices_;
-  Nodes bare_;                // These are the nodes that have slices, as they were read.
-  NodeSamples samples_;       // of nodes_
-  ingest::ReadContext read_;  // definitions as they were read
+  /// These are namespaces and names, by claim_tie().
+  std::unordered_map<std::uint64_t, std::pair<std::string, std::string>> unused_templates_;
+  bool has_new_rules_ = false;  // Jobs may name other templates than when they were probed.
+  Nodes bare_;                  // These are the nodes that have slices, as they were read.
+  NodeSamples samples_;         // of nodes_
+  ingest::ReadContext read_;    // definitions as they were read
   std::map<decltype(ingest::Shelf::remove), std::vector<std::string>>
       keys_;  // of each list's records
   bool assigns_nodes_ = false, expects_queues_ = false, redefines_ = false;

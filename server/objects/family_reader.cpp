@@ -197,6 +197,14 @@ Linked FamilyReader::finish() {
              std::move(linked.seats),
              std::exchange(context_.asked_classes, {}),
              context_.reads_ready_count};
+  for (const core::Workload& workload : workloads) {
+    for (const std::uint32_t number : workload.templates) {
+      for (const ingest::ClaimName& claim : context_.pod_resources[number].needs.claims) {
+        if (claim.of_template)
+          out.templates.push_back(claim_tie(workload.namespace_name, claim.name));
+      }
+    }
+  }
   for (std::size_t i = 0; i < workloads.size(); ++i) {
     Linked::Gang& gang = out.gangs.emplace_back();
     core::Workload& workload = gang.workload = std::move(workloads[i]);

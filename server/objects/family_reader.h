@@ -44,6 +44,7 @@ struct Linked {
   std::vector<core::GangSeat> seats = {};
   std::set<std::string> asked_classes = {};  // as of ReadContext
   bool reads_ready_count = false;            // as of ReadContext
+  Ties templates = {};  // These are the claim_tie() of the claim templates that it names.
 };
 
 /// What one object says alone.

@@ -144,6 +144,10 @@ void ObjectStore::take(const Change& change, Probe probe) {
       cluster_.set_slice(object.name, *std::move(probe.slice));
     } else {
       cluster_.set_definition(object, change.deleted);
+      if (object.kind->kind == "ResourceClaimTemplate") {
+        const std::uint64_t tie = claim_tie(object.namespace_name, object.name);
+        if (!families_.wanting(tie).empty()) cluster_.use_templates({tie});
+      }
     }
     if (change.deleted) forget(entry);
     return;
@@ -164,6 +168,7 @@ void ObjectStore::take(const Change& change, Probe probe) {
   pending.alone = std::move(probe.alone);
   pending.ready = probe.ready;
   pending.ties = probe.ties;
+  cluster_.use_templates(probe.ties);
   for (const std::uint64_t tie : entry.ties()) probe.ties.push_back(tie);
   families_.set_ties(entry, std::move(probe.ties));
 }
@@ -328,6 +333,7 @@ void ObjectStore::restore(Saved entry) {
 
 void ObjectStore::end_restore() {
   if (!gangs_.all().empty()) asked_classes_.set();  // a snapshot does not say what they asked for
+  cluster_.use_all_templates();
   cluster_.derive();
   cluster_.name_levels(gangs_.named_levels());
   mark_takers_of_defaults();  // The release that wrote the snapshot may have had no defaults.
@@ -503,6 +509,8 @@ void ObjectStore::read_family(const Family& family) {
   }
   for (Entry* entry : family) {
     entry->ignores_ready_count = !linked->reads_ready_count;
+    const bool is_job = entry->object && !entry->is_pod;
+    if (is_job && !linked->templates.empty()) add_ties(*entry, linked->templates);
     done(*entry);
   }
 }
@@ -682,6 +690,13 @@ void ObjectStore::take_seats(std::vector<core::GangSeat> seats, const Names& ren
         hash)
       derived_.seats.push_back(std::move(seat));
   }
+}
+
+/// A job can get its claim templates from an object that came after it, such as a runtime.
+void ObjectStore::add_ties(Entry& entry, const Ties& more) {
+  std::optional<Ties>& ties = pending_[&entry].ties;
+  if (!ties) ties = entry.ties();
+  ties->insert(ties->end(), more.begin(), more.end());
 }
 
 void ObjectStore::done(Entry& entry) {

@@ -143,6 +143,7 @@ class ObjectStore {
   void take_seats(std::vector<core::GangSeat> seats, const Names& renamed);
   void mark_active_jobs();
   void mark_takers_of_defaults();
+  void add_ties(Entry& entry, const Ties& more);
   void done(Entry& entry);
 
   HashMap<std::string_view, std::unique_ptr<Entry>> entries_ =

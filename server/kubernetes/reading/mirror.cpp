@@ -567,6 +567,12 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
   listener_.on_change((jobs_[key] = std::move(job)).uid, progress);
 }
 
+void Mirror::note_requests(const live::GangPtr& gang, int sign) {
+  if (!gang) return;
+  for (const solver::PodSet& each : gang->workload->gang.pod_sets)
+    nodes_.note_request(each.request, sign);
+}
+
 void Mirror::seat(const core::GangSeat& seat) {
   const std::string key = Name{seat.namespace_name, seat.pod}.key();
   if (foreign_.has_uid(key, seat.pod_uid)) expand_pod(key, seat.pod_uid);
@@ -581,6 +587,7 @@ void Mirror::seat(const core::GangSeat& seat) {
   std::tie(pod.gang, pod.pod_set, pod.rank) = std::tie(seat.gang, seat.pod_set, seat.rank);
   if (!core::same_shape(last_shape_, seat.shape)) last_shape_ = seat.shape;
   pod.shape = last_shape_;
+  if (pod.shape) nodes_.note_request(pod.shape->request, 0);
   pod.place = seat.place;
   add(pod);
 }

@@ -112,6 +112,8 @@ class Mirror : public ObjectSink {
   void evaluate_outdated();
   bool has_interfaces() const { return has_interfaces_; }
 
+  /// `sign` is 1 for the new state of a gang and -1 for its old one. The gang may be null.
+  void note_requests(const live::GangPtr& gang, int sign);
   void seat(const core::GangSeat& seat);
   /// A release of the pod to that node is about to be sent. The pod has no claim to another.
   void claim(Pod& pod, const std::string& node, const std::string& job_uid);

@@ -7,6 +7,7 @@
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/device_objects.h"
 #include "ingest/objects/node_features.h"
+#include "topology/nodes/device_sets.h"
 
 namespace tessera::kubernetes {
 
@@ -96,6 +97,23 @@ std::vector<topology::Symbol> NodeRoom::put_devices(std::string_view kind,
                                                     const std::string& name,
                                                     ingest::ReadContext read) {
   ingest::update_index(kind, namespace_name, name, std::move(read), devices_);
+  if (kind == "ResourceClaimTemplate") {
+    for (const auto& each : requested_) devices_.use_resource(each.first);
+  }
+  return settle_devices();
+}
+
+void NodeRoom::note_request(const topology::Amounts& request, int gangs) {
+  for (const topology::Amount& each : request) {
+    if (!topology::is_device_set(each.resource)) continue;
+    const auto [known, is_new] = requested_.try_emplace(each.resource);
+    if (is_new && gangs >= 0) devices_.use_resource(each.resource);
+    if ((known->second += gangs) <= 0) requested_.erase(known);
+  }
+  if (!devices_.is_settled()) settle_devices();
+}
+
+std::vector<topology::Symbol> NodeRoom::settle_devices() {
   std::vector<topology::Symbol> hosts;
   for (const std::string& each : devices_.settle().nodes) {
     if (find_bare(each) == nullptr) continue;

@@ -26,6 +26,9 @@ class NodeRoom {
   std::vector<topology::Symbol> put_devices(std::string_view kind,
                                             const std::string& namespace_name,
                                             const std::string& name, ingest::ReadContext read);
+  /// Makes nodes offer the device sets in the request. `gangs` is 1 when a gang begins to ask for
+  /// them, -1 when it stops, and 0 for a pod.
+  void note_request(const topology::Amounts& request, int gangs);
   const ingest::DeviceIndex& devices() const { return devices_; }
   /// The settings say which resource the devices of each driver are.
   void configure(std::shared_ptr<const config::Settings> settings);
@@ -84,12 +87,14 @@ class NodeRoom {
   };
 
   const topology::NodeRecord& equipped(const Node& node) const;
+  std::vector<topology::Symbol> settle_devices();
   void count_resources(const topology::NodeRecord& node, int sign);
 
   std::unordered_map<std::string, Node> nodes_;
   std::unordered_map<topology::Symbol, std::set<std::string>> by_host_;
   std::unordered_map<topology::Symbol, topology::Taint> taints_;
-  std::unordered_map<topology::Symbol, std::int64_t> offering_;  // These are numbers of nodes.
+  std::unordered_map<topology::Symbol, std::int64_t> offering_;   // These are numbers of nodes.
+  std::unordered_map<topology::Symbol, std::int64_t> requested_;  // These are numbers of gangs.
   std::uint64_t resource_changes_ = 0;
   std::int64_t ready_lead_ = 0;  // This many more nodes are ready than are not.
   ingest::DeviceIndex devices_;

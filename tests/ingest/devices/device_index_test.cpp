@@ -105,12 +105,48 @@ TEST(DeviceIndexes, ReportEveryChangeAndEqualANewIndex) {
   }
 }
 
+TEST(DeviceIndexes, TouchNoNodeForATemplateUntilItIsUsed) {
+  const topology::Symbol selected = topology::device_set_resource("nic", numa_selector(0).hash());
+  for (const bool takes_all : {false, true}) {
+    DeviceIndex index;
+    index.set_class("nic", DeviceClassObject{"nic", "", {}});
+    SliceObject slice{"n", "d", "n", 1, {{"a"}}};
+    slice.devices[0].fields.add(DeviceFields::Section::kAttributes, "numa",
+                                {DeviceFields::Type::kInt, "0"});
+    index.set_slice("s", slice);
+    index.settle();
+    const DeviceCatalog before = index.catalog();
+    ClaimObject claim = numa_claim("ml", "t", 0);
+    claim.requests[0].takes_all = takes_all;
+    const auto touched_nodes = [&](std::optional<ClaimObject> record) {
+      index.set_template({"ml", "t"}, std::move(record));
+      return index.settle().nodes.size();
+    };
+    EXPECT_EQ(touched_nodes(claim) + touched_nodes(std::nullopt) + touched_nodes(claim), 0U);
+    EXPECT_TRUE(index.catalog() == before);
+    std::vector<std::string> ignored;
+    before.use_of(claim.requests[0], {}, ignored);
+    EXPECT_TRUE(ignored.empty());
+
+    index.use_resource(takes_all ? topology::whole_set_resource(selected) : selected);
+    EXPECT_EQ(index.settle().nodes, std::set<std::string>{"n"});
+    EXPECT_EQ(touched_nodes(claim), 0U);
+    topology::NodeRecord node;
+    node.name = topology::Symbol("n");
+    index.equip(node);
+    EXPECT_EQ(node.allocatable.get(selected), 1);
+    EXPECT_EQ(touched_nodes(std::nullopt), 1U);
+    EXPECT_EQ(touched_nodes(claim), 0U);
+  }
+}
+
 TEST(DeviceIndexes, LeaveEachNamespaceItsShareOfTheSelectors) {
   DeviceIndex index;
   index.set_class("nic", DeviceClassObject{"nic", "", {}});
   index.set_slice("s", SliceObject{"n", "d", "n", 1, {{"a"}}});
   const auto add = [&](const std::string& tenant, std::uint64_t number) {
     index.set_template({tenant, std::to_string(number)}, numa_claim(tenant, "", number));
+    index.use_template({tenant, std::to_string(number)});
   };
   for (std::uint64_t i = 1; i <= 2000; ++i) add("greedy", i);
   index.settle();

@@ -108,6 +108,51 @@ TEST_F(ServedClaims, SlicesComeAndGo) {
   EXPECT_EQ(nodes("job-c"), "");
 }
 
+/// Only n4 has the adapter that the template "t" selects.
+struct SelectedAdapters : ServedClaims {
+  SelectedAdapters() {
+    tell("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: nic}, spec: {}}");
+    for (const std::string node : {"0", "1", "4"}) {
+      tell("{apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: s" + node +
+           "}, spec: {driver: d, nodeName: n" + node + ", pool: {name: n" + node +
+           "}, devices: [{name: a, attributes: {rail: {int: " + node + "}}}]}}");
+    }
+  }
+
+  const std::string selecting =
+      "{apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: t}, spec: "
+      "{spec: {devices: {requests: [{name: r, exactly: {deviceClassName: nic, selectors: [{cel: "
+      "{expression: \"device.attributes['d'].rail == 4\"}}]}}]}}}}";
+};
+
+TEST_F(SelectedAdapters, ATemplateChangesNoNodeUntilAJobNamesIt) {
+  const std::vector<live::NodePtr> before = catalogue->state(true).nodes;
+  tell(selecting);
+  remove(selecting);
+  tell(selecting);
+  EXPECT_EQ(catalogue->state(true).nodes, before);
+  tell(claiming_job("a", 1));
+  EXPECT_EQ(nodes("job-a"), "n4 ");
+  EXPECT_TRUE(gang("job-a")->workload->not_honoured.empty());
+}
+
+TEST_F(SelectedAdapters, ATemplateInARuntimeCountsInAnyOrderOfTheObjects) {
+  std::vector<std::string> objects = {
+      selecting,
+      "{apiVersion: trainer.kubeflow.org/v1alpha1, kind: TrainJob, metadata: {name: a, "
+      "annotations: {tessera.dev/scheduled: 'true'}}, spec: {runtimeRef: {name: r}}}",
+      "{apiVersion: trainer.kubeflow.org/v1alpha1, kind: ClusterTrainingRuntime, metadata: {name: "
+      "r}, spec: {template: {spec: {replicatedJobs: [{name: node, template: {spec: {template: "
+      "{spec: {" +
+          kClaimingSpec + "}}}}]}}}}"};
+  std::sort(objects.begin(), objects.end());
+  do {
+    for (const std::string& each : objects) tell(each);
+    EXPECT_EQ(nodes("trainjob-a"), "n4 ") << objects[0] << objects[1];
+    for (const std::string& each : objects) remove(each);
+  } while (std::next_permutation(objects.begin(), objects.end()));
+}
+
 std::string channel_slice(int node) {
   const std::string name = "n" + std::to_string(node);
   return "{apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: " + name +
