@@ -14,7 +14,8 @@ const FinishedPods& GangFacts::finished_of(const std::string& pod_set) const {
 bool GangFacts::can_stop() const {
   return protection != Protection::kFull &&
          std::all_of(budgets.begin(), budgets.end(), [](const BudgetUse& each) {
-           return each.pods <= each.allowed || each.can_suspend;
+           const bool is_shared = each.allowed == BudgetUse::kShared;
+           return each.can_suspend || (is_shared ? !each.is_exceeded : each.pods <= each.allowed);
          });
 }
 

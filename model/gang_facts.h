@@ -46,7 +46,7 @@ struct GangFacts {
   /// pods keep a waiting gang from some nodes. Only explanations use it.
   Reason obstacle = Reason::kNone;
 
-  /// Returns false if Tessera cannot stop all pods of the gang.
+  /// Returns false if Tessera cannot stop all pods of the gang at its time limit.
   bool can_stop() const;
   /// Returns the limit at which Tessera stops the gang for a reservation, or 0. `present` is
   /// Workload::limit. A job's own controller enforces a deadline that has not been raised.

@@ -55,6 +55,13 @@ struct GangOrder {
   std::shared_ptr<const UseRecord> use = {};
   bool lost_node = false;  // With kAdopt, this is WorkloadState::lost_node.
   std::optional<WorkloadCheck> check = {};
+  std::vector<BudgetCount> budget_counts = {};  // An order with these concerns no single gang.
 };
+
+inline GangOrder order_with(const BudgetCounts& counts) {
+  GangOrder order;
+  for (const auto& [name, allowed] : counts) order.budget_counts.push_back({name, allowed});
+  return order;
+}
 
 }  // namespace tessera::core

@@ -104,6 +104,10 @@ struct PodUpdate {
 struct PodDelete {
   std::string namespace_name, name;
 };
+/// The disruption budgets allow these numbers from now on.
+struct BudgetUpdate {
+  BudgetCountsPtr counts;
+};
 /// Replaces all queues, cohorts, flavors, topologies, checks and namespaces. Ignores the nodes,
 /// pods and workloads of the inventory.
 struct Redefine {
@@ -114,8 +118,8 @@ struct Redefine {
   std::shared_ptr<const UseLedger> past_use = {};
 };
 
-using Input =
-    std::variant<Submit, Started, Finish, Evict, PodsGone, Suspend, Resume, Advance, NodeUpdate,
-                 NodeDelete, PodUpdate, PodDelete, Redefine, Update, Hold, Unready, Replace>;
+using Input = std::variant<Submit, Started, Finish, Evict, PodsGone, Suspend, Resume, Advance,
+                           NodeUpdate, NodeDelete, PodUpdate, PodDelete, Redefine, Update, Hold,
+                           Unready, Replace, BudgetUpdate>;
 
 }  // namespace tessera::core

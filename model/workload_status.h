@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "model/assignment.h"
+#include "model/budget_counts.h"
 #include "model/promise.h"
 #include "model/repair_terms.h"
 #include "topology/nodes/node_filter.h"
@@ -58,11 +59,20 @@ enum class Protection : std::uint8_t {
 
 /// A disruption budget that an eviction of the gang would use.
 struct BudgetUse {
+  static constexpr std::int64_t kShared = -1;
+
   std::string name;  // This is "namespace/name".
-  std::int64_t allowed = 0, pods = 0;
+  /// This is kShared, or 0 if a pod has several budgets. Journals of version 0.8 have the count.
+  std::int64_t allowed = 0;
+  std::int64_t pods = 0;
   bool can_suspend = false;  // The gang's job can be suspended, which no budget prevents.
   bool yields_to_reclaim = false;
+  /// The shared count is below `pods`. This is set only for a gang with a time limit.
+  bool is_exceeded = false;
 
+  std::int64_t allowed_by(const BudgetCounts& counts) const {
+    return allowed == kShared ? count_of(counts, name) : allowed;
+  }
   friend bool operator==(const BudgetUse&, const BudgetUse&) = default;
 };
 

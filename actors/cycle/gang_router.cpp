@@ -115,7 +115,7 @@ void GangRouter::take(Input& input, CycleRecord& record) {
         } else if constexpr (!std::is_same_v<Each, Hold>) {
           if constexpr (std::is_same_v<Each, NodeUpdate>) dues_.note(each.record);
           if constexpr (std::is_same_v<Each, NodeDelete>) dues_.forget(each.name);
-          next_.updates.emplace_back(each);  // of a node or pod: the planner follows it
+          next_.updates.emplace_back(each);  // The planner follows nodes, pods and budgets.
         }
       },
       input);

@@ -217,6 +217,10 @@ class OfflineScheduler::State {
     engine_.planner().suppose_use(std::move(past));
   }
 
+  void suppose_budgets(BudgetCountsPtr counts) {
+    engine_.planner().suppose_budgets(std::move(counts));
+  }
+
   void reserve_for(std::vector<std::size_t> positions) {
     if (options().profile.backfill)
       positions.insert(positions.end(), waiting_.begin(), waiting_.end());
@@ -607,6 +611,9 @@ std::uint64_t OfflineScheduler::rebuilds() const { return state_->rebuilds(); }
 void OfflineScheduler::suppose_time(std::int64_t now) { state_->suppose_time(now); }
 void OfflineScheduler::suppose_use(std::shared_ptr<const UseLedger> past) {
   state_->suppose_use(std::move(past));
+}
+void OfflineScheduler::suppose_budgets(BudgetCountsPtr counts) {
+  state_->suppose_budgets(std::move(counts));
 }
 void OfflineScheduler::reserve_for(const std::vector<std::size_t>& waiting) {
   state_->reserve_for(waiting);

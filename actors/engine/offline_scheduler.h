@@ -74,6 +74,7 @@ class OfflineScheduler : public ClusterView {
   void suppose_time(std::int64_t now);
   /// Changes EngineOptions::past_use in the same way.
   void suppose_use(std::shared_ptr<const UseLedger> past);
+  void suppose_budgets(BudgetCountsPtr counts);
   /// Finds the reservations as if these workloads waited too, without planning them.
   void reserve_for(const std::vector<std::size_t>& waiting);
 

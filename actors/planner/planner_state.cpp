@@ -201,7 +201,12 @@ PlanReply PlannerState::step(const PlanRequest& request) {
 }
 
 std::vector<SleeperId> PlannerState::find_helped(const PlanRequest& request, bool anew) {
-  if (!anew) return helped_by(worlds().changes(), request.sleepers, context());
+  const bool has_other_budgets =
+      std::any_of(request.updates.begin(), request.updates.end(),
+                  [](const Input& each) { return std::holds_alternative<BudgetUpdate>(each); });
+  const bool helps_all = anew || (has_other_budgets && awaits_budget_);
+  if (has_other_budgets) awaits_budget_ = false;
+  if (!helps_all) return helped_by(worlds().changes(), request.sleepers, context());
   std::vector<SleeperId> all;
   all.reserve(request.sleepers.size());
   for (const Sleeper& each : request.sleepers) all.push_back(each.id);
@@ -343,6 +348,8 @@ bool PlannerState::follow(const Input& update) {
     followed = worlds().update_pod(pod->record);
   } else if (const auto* ended = std::get_if<PodDelete>(&update)) {
     followed = worlds().delete_pod({ended->namespace_name, ended->name});
+  } else if (const auto* budgets = std::get_if<BudgetUpdate>(&update)) {
+    suppose_budgets(budgets->counts);
   }
   if (followed.node) touched_.insert(*followed.node);
   return followed.in_place;

@@ -31,7 +31,7 @@ namespace tessera::core {
 struct PlanRequest {
   CycleNumber cycle = 0;
   std::vector<GangId> released;                    // workloads that give back what they hold
-  std::vector<Input> updates;                      // of nodes and pods, in order
+  std::vector<Input> updates;                      // of nodes, pods and budgets, in order
   std::shared_ptr<const Definitions> definitions;  // new ones; null: as before
   bool new_books = false;                          // they have other flavors, topologies or quota
   std::vector<Admitted> adopted;  // booked after the releases, whether they fit or not
@@ -115,12 +115,14 @@ class PlannerState {
             &asked_,
             &model_->backfill,
             nullptr,
-            use_ ? &*use_ : nullptr};
+            use_ ? &*use_ : nullptr,
+            &awaits_budget_};
   }
   /// Changes EngineOptions::now.
   void suppose_time(std::int64_t now) { options_.now = now; }
   /// Changes EngineOptions::past_use, and forgets what was charged since.
   void suppose_use(std::shared_ptr<const UseLedger> past);
+  void suppose_budgets(BudgetCountsPtr counts) { options_.budget_counts = std::move(counts); }
 
  private:
   /// Everything that is made anew when definitions change, or when nodes or pods change so that the
@@ -163,6 +165,7 @@ class PlannerState {
   std::set<topology::NodeId> touched_;  // nodes that changed in this step
   NewAdmissions new_admissions_;
   std::optional<UseTracker> use_;
+  bool awaits_budget_ = false;  // A refused gang may start when a budget changes.
   // The layout and the hashes that the owners of capacity and quota should have.
   ShardLayout layout_;
   OwnerHashes hashes_;

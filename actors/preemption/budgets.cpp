@@ -40,7 +40,7 @@ bool Budgets::approve(std::vector<Victim>& victims) {
   for (Victim& victim : victims) {
     const std::vector<BudgetUse>& own = budgets_of(victim.held);
     const bool must_suspend = std::any_of(own.begin(), own.end(), [&](const BudgetUse& each) {
-      return used[each.name] > each.allowed && may_exceed(each, false);
+      return used[each.name] > each.allowed_by(*counts_) && may_exceed(each, false);
     });
     if (!must_suspend) continue;
     for (const BudgetUse& each : own)
@@ -52,7 +52,7 @@ bool Budgets::approve(std::vector<Victim>& victims) {
     const std::vector<BudgetUse>& own = budgets_of(victim->held);
     const bool reclaims = reclaims_quota(victim->reason);
     const auto blocking = std::find_if(own.begin(), own.end(), [&](const BudgetUse& each) {
-      return used[each.name] > each.allowed && !may_exceed(each, reclaims);
+      return used[each.name] > each.allowed_by(*counts_) && !may_exceed(each, reclaims);
     });
     const bool needs_deletion =
         victim->held.workload->status.protection == Protection::kUnlessReclaimed;
@@ -71,7 +71,7 @@ bool Budgets::approve(std::vector<Victim>& victims) {
 bool Budgets::spares(const Admitted& gang, std::int64_t pods, bool is_of_other_queue) const {
   const auto is_exceeded_alone = [&](const BudgetUse& each) {
     const std::int64_t pending = pending_.contains(each.name) ? pending_.at(each.name) : 0;
-    return pods > 0 && pending + std::min(pods, each.pods) > each.allowed &&
+    return pods > 0 && pending + std::min(pods, each.pods) > each.allowed_by(*counts_) &&
            !may_exceed(each, is_of_other_queue);
   };
   return spared_.contains(gang.gang) ||

@@ -12,6 +12,9 @@ namespace tessera::core {
 
 class Budgets {
  public:
+  /// `counts` outlives this object.
+  explicit Budgets(const BudgetCounts& counts) : counts_(&counts) {}
+
   /// Counts the pods of a gang that is being evicted. `shed` is null if it loses all of them.
   void count_eviction(const Admitted& gang, const Admission* shed);
   /// From now on a suspension, or a reclaim where that is allowed, may exceed a budget.
@@ -32,6 +35,7 @@ class Budgets {
 
   bool may_exceed(const BudgetUse& budget, bool reclaims) const;
 
+  const BudgetCounts* counts_;
   Counts pending_;
   std::set<GangId> spared_;
   std::string exceeded_;

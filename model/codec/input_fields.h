@@ -46,6 +46,8 @@ template <>
 inline constexpr std::string_view kInputName<Unready> = "unready";
 template <>
 inline constexpr std::string_view kInputName<Replace> = "replace";
+template <>
+inline constexpr std::string_view kInputName<BudgetUpdate> = "budgetUpdate";
 
 template <>
 inline constexpr auto kFields<Unready> = fields<Unready>(field("gang", &Unready::gang),
@@ -102,6 +104,9 @@ template <>
 inline constexpr auto kFields<PodDelete> = fields<PodDelete>(field("name", &PodDelete::name),
                                                              field("namespace",
                                                                    &PodDelete::namespace_name));
+
+template <>
+inline constexpr auto kFields<BudgetUpdate> = fields<BudgetUpdate>(left_out(&BudgetUpdate::counts));
 
 template <>
 inline constexpr auto kFields<Redefine> =

@@ -115,17 +115,21 @@ inline constexpr std::array<std::string_view, 12> kNames<GangOrder::What> = {
     "Report", "Revise", "Cancel",  "Started",  "Recovered",  "PassCheck"};
 static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kPassCheck));
 template <>
+inline constexpr auto kFields<BudgetCount> =
+    fields<BudgetCount>(field("allowed", &BudgetCount::allowed), field("name", &BudgetCount::name));
+template <>
 inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("active", &GangOrder::active, true), field("admission", &GangOrder::admission),
     field("admissions", &GangOrder::admissions),
     field("admittedAt", &GangOrder::admitted_at, INT64_MIN), field("avoid", &GangOrder::avoid),
-    field("check", &GangOrder::check), field("evicting", &GangOrder::evicting),
-    field("facts", &GangOrder::facts), field("lostNode", &GangOrder::lost_node),
-    field("promise", &GangOrder::promise), field("reason", &GangOrder::reason),
-    field("requeueAt", &GangOrder::requeue_at, INT64_MIN), field("requeues", &GangOrder::requeues),
-    field("shed", &GangOrder::shed), field("started", &GangOrder::started),
-    field("terms", &GangOrder::terms), field("uid", &GangOrder::uid), field("use", &GangOrder::use),
-    field("what", &GangOrder::what), field("workload", &GangOrder::workload));
+    field("budgetCounts", &GangOrder::budget_counts), field("check", &GangOrder::check),
+    field("evicting", &GangOrder::evicting), field("facts", &GangOrder::facts),
+    field("lostNode", &GangOrder::lost_node), field("promise", &GangOrder::promise),
+    field("reason", &GangOrder::reason), field("requeueAt", &GangOrder::requeue_at, INT64_MIN),
+    field("requeues", &GangOrder::requeues), field("shed", &GangOrder::shed),
+    field("started", &GangOrder::started), field("terms", &GangOrder::terms),
+    field("uid", &GangOrder::uid), field("use", &GangOrder::use), field("what", &GangOrder::what),
+    field("workload", &GangOrder::workload));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
     field("anew", &StoredObject::anew), field("apiVersion", &StoredObject::api_version),

@@ -120,8 +120,8 @@ static_assert(kNames<Protection>.size() == values_up_to(Protection::kUnlessRecla
 template <>
 inline constexpr auto kFields<BudgetUse> = fields<BudgetUse>(
     field("allowed", &BudgetUse::allowed), field("canSuspend", &BudgetUse::can_suspend),
-    field("name", &BudgetUse::name), field("pods", &BudgetUse::pods),
-    field("yieldsToReclaim", &BudgetUse::yields_to_reclaim));
+    field("exceeded", &BudgetUse::is_exceeded), field("name", &BudgetUse::name),
+    field("pods", &BudgetUse::pods), field("yieldsToReclaim", &BudgetUse::yields_to_reclaim));
 
 template <>
 inline constexpr auto kFields<PodSetAssignment> = fields<PodSetAssignment>(

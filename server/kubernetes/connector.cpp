@@ -58,6 +58,14 @@ class Connector::State : public Mirror::Listener {
   void on_namespace(const std::string& namespace_name) override {
     gangs_.wake_namespace(namespace_name);
   }
+  void on_budget_counts(const std::string& namespace_name,
+                        std::vector<core::BudgetCount> changes) override {
+    if (phase_ < Phase::kAdopting) return;
+    core::GangOrder order;
+    order.budget_counts = std::move(changes);
+    feed_.order({std::move(order)}, std::nullopt, [] {});
+    gangs_.note_budget_count(namespace_name);
+  }
   void on_record(const Name& name, bool admits) override {
     // The old leader may have used quota that ended pods freed after this one listed them.
     if (admits && (phase_ == Phase::kListing || phase_ == Phase::kListed)) phase_ = Phase::kWon;
@@ -224,12 +232,15 @@ class Connector::State : public Mirror::Listener {
     phase_ = Phase::kAdopting;
     stand_ins_.add(gangs_.all(), sources_.unavailable());
     send_earlier_use();
-    feed_.order(adoptions(mirror_, gangs_.all(), gangs_.profile(), ports_.runtime.wall_time()),
-                visibility_ = visibility(), [this] {
-                  phase_ = Phase::kLeading;
-                  gangs_.lead(term_);
-                  send_events();
-                });
+    std::vector<core::GangOrder> orders =
+        adoptions(mirror_, gangs_.all(), gangs_.profile(), ports_.runtime.wall_time());
+    if (!mirror_.budget_counts().empty())
+      orders.push_back(core::order_with(mirror_.budget_counts()));
+    feed_.order(std::move(orders), visibility_ = visibility(), [this] {
+      phase_ = Phase::kLeading;
+      gangs_.lead(term_);
+      send_events();
+    });
   }
 
   void take_earlier_use(std::shared_ptr<const core::UseRecord> record) {

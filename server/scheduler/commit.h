@@ -49,7 +49,8 @@ struct Commit {
   std::vector<live::PodChange> pods;
   /// Gangs that run without a Workload, by key. Null: it is no such gang any more.
   std::vector<std::pair<std::string, live::GangPtr>> unshown;
-  std::shared_ptr<const Basis> basis;  // null: as before
+  std::shared_ptr<const Basis> basis;   // null: as before
+  core::BudgetCountsPtr budget_counts;  // It is null if they are as before.
   // The changes of the ledger of use.
   bool clears_use = false;  // The ledger is empty before them.
   std::vector<core::UseRecord> use;

@@ -86,11 +86,12 @@ Result<void> Scheduler::configure(Setup setup) {
   objects_.gangs().watch_recovery(settings_->pods_ready &&
                                   settings_->pods_ready->recovery_timeout > 0);
   hosts_ = {};
-  if (!setup_.places()) {  // Only the leader's ledger counts.
+  if (!setup_.places()) {  // Only the leader's ledger and budgets count.
     use_ = {};
     has_inherited_use_ = false;
     commit_.clears_use = true;
     commit_.use.clear();
+    commit_.budget_counts = budget_counts_ = std::make_shared<core::BudgetCounts>();
   }
   if (!setup_.effects) effects_.clear();
   objects_.gangs().await_acknowledgements(setup_.effects);
@@ -193,8 +194,19 @@ bool Scheduler::inherit(const core::UseRecord& earlier) {
   return true;
 }
 
+void Scheduler::take_budget_counts(const std::vector<core::BudgetCount>& changes) {
+  const auto counts = std::make_shared<core::BudgetCounts>(*budget_counts_);
+  for (const core::BudgetCount& each : changes) core::set_count(each, *counts);
+  commit_.budget_counts = budget_counts_ = counts;
+  has_new_budget_counts_ = true;
+}
+
 bool Scheduler::follow(const core::GangOrder& order) {
   if (order.use) return inherit(*order.use);
+  if (!order.budget_counts.empty()) {
+    take_budget_counts(order.budget_counts);
+    return true;
+  }
   if (!objects_.take(order, now_)) return false;
   if (order.what == core::GangOrder::What::kEvict)
     ordered_[order.workload] = {order.reason, order.requeue_at};
@@ -245,6 +257,7 @@ void Scheduler::expire(std::int64_t now, std::int64_t retain, std::size_t most) 
 
 std::int64_t Scheduler::engine_deadline() const {
   if (is_loading_) return INT64_MAX;
+  if (has_new_budget_counts_) return now_;
   return feed_ ? std::min(feed_->next_deadline(), hosts_.next_deadline()) : engine_due_;
 }
 
@@ -283,6 +296,8 @@ void Scheduler::turn() {
   for (const auto& [name, node] : cluster.nodes)
     commit_.nodes.insert_or_assign(commit_.nodes.end(), name, node);
   note_pods(derived);
+  if (std::exchange(has_new_budget_counts_, false))
+    derived.inputs.emplace_back(core::BudgetUpdate{budget_counts_});
   const auto read_again = [&](const std::vector<std::string>& released) {
     commit_.rows.back().body = AdvanceRow{derived.hash, released}.text();
     live::Derived again = objects_.read_again(released);
@@ -331,6 +346,7 @@ EngineSetup Scheduler::engine_setup() const {
   EngineSetup engine(*settings_, *settings_->find_profile(setup_.profile));
   engine.options.explains_growth = setup_.manages_pods();
   engine.options.past_use = std::make_shared<core::UseLedger>(use_);
+  engine.options.budget_counts = budget_counts_;
   if (setup_.role == ClusterRole::kObserver) engine.options.fair_use.reset();
   return engine;
 }
@@ -428,6 +444,7 @@ Snapshot Scheduler::snapshot() {
   for (const auto& [key, gang] : objects_.gangs().all()) out.gangs.push_back(gang);
   for (const auto& [id, effect] : effects_) out.effects.push_back(effect);
   out.use = use_.record();
+  out.budgets = core::order_with(*budget_counts_);
   return out;
 }
 
@@ -590,6 +607,7 @@ Commit Scheduler::everything() {
   out.settled = false;
   out.tells_events = true;
   out.use = {use_.record()};
+  out.budget_counts = budget_counts_;
   out.items.reserve(objects_.entries().size() + objects_.gangs().all().size());
   for (const auto& [id, effect] : effects_) out.events.push_back(effect);
   const auto show = [&](api::Item item) {

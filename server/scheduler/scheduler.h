@@ -92,6 +92,7 @@ class Scheduler {
   void note_pods(live::Derived& derived);
   bool follow(const core::GangOrder& order);
   bool inherit(const core::UseRecord& earlier);
+  void take_budget_counts(const std::vector<core::BudgetCount>& changes);
   EngineSetup engine_setup() const;
   void write_use();
   void write_gangs();
@@ -125,6 +126,8 @@ class Scheduler {
   HostWatch hosts_;
   core::UseLedger use_;  // It follows the engine's, and starts the next engine.
   bool has_inherited_use_ = false;
+  core::BudgetCountsPtr budget_counts_ = std::make_shared<core::BudgetCounts>();
+  bool has_new_budget_counts_ = false;  // The engine hears of them in the next turn.
   Drift drift_;
   DomainWatch domain_watch_;
   Commit commit_;

@@ -51,7 +51,8 @@ Rows Snapshot::next(std::size_t bytes, bool packs) {
   Rows rows;
   const std::size_t first_gang = 1 + entries.size(), first_effect = first_gang + gangs.size(),
                     use_row = first_effect + effects.size(),
-                    end = use_row + (use.entries.empty() ? 0 : 1);
+                    budget_row = use_row + (use.entries.empty() ? 0 : 1),
+                    end = budget_row + (budgets.budget_counts.empty() ? 0 : 1);
   for (std::size_t size = 0; size < bytes && given <= end; ++given) {
     Row& row = rows.emplace_back(Row{head.seq, head.cycle, head.time, "", ""});
     if (given == 0) {
@@ -66,9 +67,12 @@ Rows Snapshot::next(std::size_t bytes, bool packs) {
     } else if (given < use_row) {
       row.kind = "effect";
       row.body = effect_row_text(effects[given - first_effect]);
-    } else if (given < end) {
+    } else if (given < budget_row) {
       row.kind = "usage";
       row.body = core::text_of_value(use);
+    } else if (given < end) {
+      row.kind = "order";
+      row.body = core::text_of_value(budgets);
     } else {
       row.kind = kBoundary;
       row.body = snapshot_end(hash);

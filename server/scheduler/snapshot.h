@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "model/gang_order.h"
 #include "model/use_ledger.h"
 #include "server/journal/row.h"
 #include "server/objects/object_store.h"
@@ -22,8 +23,9 @@ struct Snapshot {
   std::vector<live::GangPtr> gangs = {};
   std::vector<LifeEvent> effects = {};  // not acknowledged
   core::UseRecord use = {};
-  std::size_t given = 0;   // rows so far
-  std::uint64_t hash = 0;  // of these rows; the boundary holds it
+  core::GangOrder budgets = {};  // It has the counts of all disruption budgets.
+  std::size_t given = 0;         // rows so far
+  std::uint64_t hash = 0;        // of these rows; the boundary holds it
 
   /// About so many bytes of the next rows. Empty: the last call gave the boundary.
   /// `packs`: long bodies stay compressed, in Row::packed, which only a Journal stores.

@@ -52,6 +52,7 @@ core::EngineOptions options_of(const ClusterState& state, std::int64_t now) {
   options.fair_sharing = state.basis->settings->fair_sharing;
   options.fair_use = state.basis->settings->fair_use;
   options.past_use = state.use;
+  options.budget_counts = state.budget_counts;
   options.solver_threads = 1;
   return options;
 }
@@ -192,6 +193,10 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
   planned_->engine.suppose_time(now);
   // With backfill, the time changes decisions.
   if (planned_->engine.profile().backfill) planned_->has_all = planned_->is_counted = false;
+  if (changes.budget_counts != planned_->engine.options().budget_counts) {
+    planned_->engine.suppose_budgets(changes.budget_counts);
+    planned_->has_all = false;
+  }
   if (changes.gangs.empty() && changes.pods.empty() && changes.nodes.empty()) return true;
   const auto& positions = planned_->inventory->workloads();
   core::InventoryChanges records;

@@ -59,6 +59,7 @@ void WatchCache::take(Commit& commit, std::size_t most_events) {
     oldest.dropped = event.version;
     event_bytes_ -= bytes_of(event);
   }
+  if (commit.budget_counts) budget_counts_ = commit.budget_counts;
   commit.update(use_);
   if (commit.basis || !commit.use.empty()) shared_use_ = nullptr;
   mark_.settled = commit.settled;
@@ -207,6 +208,7 @@ std::optional<StateChanges> WatchCache::changes_since(std::uint64_t seq) const {
   if (seq < touches_since_) return std::nullopt;
   StateChanges out{mark_.seq};
   out.use = shared_use();
+  out.budget_counts = budget_counts_;
   for (auto each = touches_.rbegin(); each != touches_.rend() && each->seq > seq; ++each) {
     if (each->of == Of::kPod) {
       const auto pod = pods_.find(core::PodName(each->namespace_name, each->name));
@@ -226,6 +228,7 @@ ClusterState WatchCache::state(bool whole) const {
   const std::lock_guard lock(mutex_);
   ClusterState out{mark_.seq, mark_.basis, {}};
   out.use = shared_use();
+  out.budget_counts = budget_counts_;
   for (const auto& [place, entry] : shelf(live::workload_kind()).entries) {
     if (entry.item.gang) out.gangs.push_back(entry.item.gang);
   }

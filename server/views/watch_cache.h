@@ -26,6 +26,7 @@ struct ClusterState {
   std::vector<live::NodePtr> nodes = {};  // by name
   std::vector<std::shared_ptr<const core::PodRecord>> pods = {};
   std::shared_ptr<const core::UseLedger> use = {};
+  core::BudgetCountsPtr budget_counts = std::make_shared<core::BudgetCounts>();
 };
 
 /// The gangs, bound pods and nodes that differ from an earlier ClusterState. Null: it is gone.
@@ -35,6 +36,7 @@ struct StateChanges {
   std::map<std::pair<std::string, std::string>, std::shared_ptr<const core::PodRecord>> pods = {};
   live::Nodes nodes = {};
   std::shared_ptr<const core::UseLedger> use = {};  // This is the whole ledger.
+  core::BudgetCountsPtr budget_counts = {};         // These are all counts.
 };
 
 /// 16 hex digits.
@@ -119,6 +121,7 @@ class WatchCache {
   std::map<const live::ApiKind*, Shelf> shelves_;
   std::deque<Shelf*> order_;  // of all events
   std::size_t event_bytes_ = 0;
+  core::BudgetCountsPtr budget_counts_ = std::make_shared<core::BudgetCounts>();
   core::UseLedger use_;
   mutable std::shared_ptr<const core::UseLedger> shared_use_;  // It is null after a change.
   live::Nodes nodes_;

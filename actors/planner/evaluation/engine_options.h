@@ -13,6 +13,7 @@
 
 #include "config/fair_use.h"
 #include "config/profile.h"
+#include "model/budget_counts.h"
 
 namespace tessera::core {
 
@@ -35,6 +36,7 @@ struct EngineOptions {
   bool explains_growth = false;  // Records say why gangs cannot grow. No decision depends on it.
   std::optional<config::FairUse> fair_use = {};
   std::shared_ptr<const UseLedger> past_use = {};  // The ledger starts empty if this is null.
+  BudgetCountsPtr budget_counts = std::make_shared<BudgetCounts>();
 };
 
 }  // namespace tessera::core

@@ -66,7 +66,8 @@ struct PlanContext {
   const std::map<std::string, Amounts>* asked = nullptr;  // Window::asked, by KAI Queue
   Backfill* backfill = nullptr;
   const NewAdmissions* new_admissions = nullptr;
-  UseTracker* use = nullptr;  // It is null without admissionFairSharing.
+  UseTracker* use = nullptr;      // It is null without admissionFairSharing.
+  bool* awaits_budget = nullptr;  // A search for victims sets this if a budget defeats it.
 
   /// The time from which limits count. `now` is a little later in an engine without a clock.
   std::int64_t time() const {

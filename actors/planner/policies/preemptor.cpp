@@ -249,7 +249,7 @@ VictimOracle Preemptor::oracle(const PlanQueue& queue) {
 Budgets Preemptor::pending_disruptions() {
   std::set<GangId> evicted = claimed();
   for (const auto& [gang, preemptor] : state_in(context_).evicting) evicted.insert(gang);
-  Budgets budgets;
+  Budgets budgets(*context_.options->budget_counts);
   for (const GangId gang : evicted) {
     const auto live = context_.worlds->live().find(gang);
     if (live != context_.worlds->live().end())
@@ -281,6 +281,7 @@ Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool s
     }
   }
   blocking_budget_ = budgets.exceeded();
+  *context_.awaits_budget = true;
   return {};
 }
 

@@ -88,6 +88,14 @@ bool GangActor::awaits_responses() {
          calls_->has_urgent() && !calls_->is_past(passed_at_ + kLongestWait);
 }
 
+/// The count matters only to a gang that is being stopped, or may have to be.
+void GangActor::note_budget_count() {
+  if (!gang_ || !gang_->admission) return;
+  const bool may_be_stopped =
+      has_time_limit(*gang_) || supervisor_.progress().since(core::Wait::kSlots) != 0;
+  if (gang_->evicting || gang_->shed || may_be_stopped) wake(true);
+}
+
 void GangActor::wake(bool all_pods) {
   idle_ = false;
   if (all_pods) supervisor_.slots().reset();

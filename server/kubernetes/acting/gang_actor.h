@@ -27,6 +27,8 @@ class GangActor {
   void set_gang(live::GangPtr gang);
   /// With `all_pods`, the next review leaves no pod out.
   void wake(bool all_pods = false);
+  /// A disruption budget of its namespace allows another number.
+  void note_budget_count();
   void note_pod(const Pod& pod);
   void note_node(topology::Symbol host);
   /// The eviction of one of its victims was refused.

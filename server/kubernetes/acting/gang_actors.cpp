@@ -142,6 +142,13 @@ void GangActors::wake_namespace(const std::string& name) {
   }
 }
 
+void GangActors::note_budget_count(const std::string& namespace_name) {
+  const std::string prefix = namespace_name + "/";
+  for (const auto& [key, actor] : running_) {
+    if (key.starts_with(prefix)) actor->note_budget_count();
+  }
+}
+
 void GangActors::for_each_of(const std::string& uid, const std::function<void(GangActor&)>& call) {
   const auto keys = keys_.find(uid);
   if (keys == keys_.end()) return;

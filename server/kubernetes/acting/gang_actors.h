@@ -29,6 +29,7 @@ class GangActors {
   void wake(const std::string& uid, bool all_pods);
   /// An empty name stands for all namespaces.
   void wake_namespace(const std::string& name);
+  void note_budget_count(const std::string& namespace_name);
   void note_pod(const Pod& pod);
   void wake_record(const Name& name);
   void wake_workload(const Name& name);

@@ -184,13 +184,16 @@ std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload)
       label_in(members.begin()->second->labels, kMaxExecTimeLabel).value_or("")));
 }
 
-std::vector<core::BudgetUse> budgets_of(const Mirror& mirror, const core::Workload& workload) {
+bool has_time_limit(const core::WorkloadState& gang) {
+  return gang.workload->limit > 0 || gang.facts.enforced_limit(0) > 0;
+}
+
+std::vector<core::BudgetUse> budgets_of(const Mirror& mirror, const core::WorkloadState& gang) {
+  const core::Workload& workload = *gang.workload;
   std::vector<core::BudgetUse> all;
   std::set<const Pod*> covered;
   for (const auto& [name, budget] : mirror.budgets(workload.namespace_name)) {
-    const Name full_name{workload.namespace_name, name};
-    const std::int64_t left = budget.allowed - mirror.yielding().share_of(full_name);
-    core::BudgetUse use{full_name.key(), std::max<std::int64_t>(left, 0), 0,
+    core::BudgetUse use{Name{workload.namespace_name, name}.key(), core::BudgetUse::kShared, 0,
                         suspendable_job(mirror, workload) != nullptr,
                         mirror.options().reclaim_ignores_budgets};
     for (const auto& [own, pod] : mirror.members(workload.uid)) {
@@ -200,9 +203,14 @@ std::vector<core::BudgetUse> budgets_of(const Mirror& mirror, const core::Worklo
       if (has_other_budget) use.allowed = 0;
       use.pods += has_other_budget || budget.guards(*pod) ? 1 : 0;
     }
+    use.is_exceeded = has_time_limit(gang) && forbids_stop(mirror, use);
     if (use.pods > 0) all.push_back(std::move(use));
   }
   return all;
+}
+
+bool forbids_stop(const Mirror& mirror, const core::BudgetUse& budget) {
+  return !budget.can_suspend && budget.pods > budget.allowed_by(mirror.budget_counts());
 }
 
 std::int64_t finished_in(const core::GangFacts& facts) {
@@ -219,7 +227,7 @@ core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, 
       admitted ? lacks_pods_to_grow(mirror, gang, facts) : lacks_pods(mirror, gang, facts);
   facts.suspect_nodes = gang.facts.suspect_nodes;
   if (!admitted) return facts;
-  facts.budgets = budgets_of(mirror, *gang.workload);
+  facts.budgets = budgets_of(mirror, gang);
   // The gang may have got reserved nodes because of its limit, so its owner cannot raise that.
   facts.admitted_limit = gang.facts.admitted_limit;
   facts.max_exec_time = gang.facts.max_exec_time > 0 ? gang.facts.max_exec_time

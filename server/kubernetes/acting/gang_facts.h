@@ -42,8 +42,12 @@ bool complete_admission(const Mirror& mirror, const core::WorkloadState& gang,
 /// Returns the present value of the label max-exec-time-seconds in nanoseconds, or 0.
 std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload);
 
+/// A limit that the gang had at its admission counts too.
+bool has_time_limit(const core::WorkloadState& gang);
 /// Returns the disruption budgets that an eviction of the gang's pods would use.
-std::vector<core::BudgetUse> budgets_of(const Mirror& mirror, const core::Workload& workload);
+std::vector<core::BudgetUse> budgets_of(const Mirror& mirror, const core::WorkloadState& gang);
+/// Returns true if the budget does not allow stopping all pods of the gang now.
+bool forbids_stop(const Mirror& mirror, const core::BudgetUse& budget);
 
 /// `admitted` is true if the gang has an admission or is about to take one over.
 core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted);

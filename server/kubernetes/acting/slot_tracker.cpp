@@ -53,7 +53,7 @@ bool SlotTracker::review(const core::WorkloadState& gang, const core::Admission&
   const auto has_budget = [&](const Pod* pod) { return mirror_.has_budget(*pod); };
   if (is_partial_ &&
       (!facts_.budgets.empty() || std::any_of(pods_.begin(), pods_.end(), has_budget)))
-    facts_.budgets = budgets_of(mirror_, *gang.workload);
+    facts_.budgets = budgets_of(mirror_, gang);
   const bool is_whole = !is_partial_ || result_.needs_whole_view;
   if (is_whole) {
     start_over(gang, held);

@@ -240,7 +240,10 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   if (!slots_.result().opens) run_.openings = 0;
   core::GangCondition condition =
       condition_of(mirror_, slots_, census_, run_.progress, shared_.profile);
-  condition.keeps_pods = condition.keeps_pods || !gang.facts.can_stop();
+  const std::vector<core::BudgetUse>& budgets = gang.facts.budgets;
+  condition.keeps_pods = condition.keeps_pods || gang.facts.protection == core::Protection::kFull ||
+                         std::any_of(budgets.begin(), budgets.end(),
+                                     std::bind_front(forbids_stop, std::cref(mirror_)));
   condition.will_preempt = gang.reason == core::Reason::kPatience;
   condition.awaits_victims =
       gang.promise && gang.promise->repairs && !gang.promise->waits_for.empty();
@@ -571,7 +574,7 @@ std::optional<core::GangOrder> Supervisor::keep_used_slots(const core::WorkloadS
 
 Directive Supervisor::cancellation(const core::WorkloadState& gang, bool was_blocked) {
   core::GangOrder order = order_to(What::kCancel);
-  order.facts.emplace(gang.facts).budgets = budgets_of(mirror_, *gang.workload);
+  order.facts.emplace(gang.facts).budgets = budgets_of(mirror_, gang);
   if (was_blocked) {
     spared_until_ =
         calls_.now() + doubled(4 * shared_.settings.bind_timeout,

@@ -96,14 +96,39 @@ void Mirror::put_unstored(const Resource& resource, const Name& name, Value obje
     provisioning_->put_config(name.name, object);
     return listener_.on_namespace("");
   }
-  if (resource.kind != "PodDisruptionBudget")
-    return read_again(volumes_.put(resource, name, object));
+  if (resource.kind == "PodDisruptionBudget") return put_budget(name, object);
+  read_again(volumes_.put(resource, name, object));
+}
+
+void Mirror::put_budget(const Name& name, Value object) {
   const Budget budget = Budget::of(object);
   std::map<std::string, Budget>& all = budgets_[name.namespace_name];
-  if (std::exchange(all[name.name], budget) != budget) listener_.on_namespace(name.namespace_name);
+  Budget old = std::exchange(all[name.name], budget);
+  if (std::exchange(old.allowed, budget.allowed) != budget.allowed) {
+    if (uncounted_budgets_.empty()) listener_.on_outdated();
+    uncounted_budgets_.insert(name.key());
+  }
+  if (old != budget) listener_.on_namespace(name.namespace_name);
   if (!object) all.erase(name.name);
   if (all.empty()) budgets_.erase(name.namespace_name);
   yielding_.note_budgets(name.namespace_name);
+}
+
+/// The pods that yield must have got their share.
+void Mirror::count_budgets() {
+  std::map<std::string, std::vector<core::BudgetCount>> changes;
+  for (const std::string& key : std::exchange(uncounted_budgets_, {})) {
+    const Name name = Name::of_key(key);
+    const std::map<std::string, Budget>& all = budgets(name.namespace_name);
+    const std::int64_t allowed = all.contains(name.name) ? all.at(name.name).allowed : 0;
+    const core::BudgetCount left{key,
+                                 std::max<std::int64_t>(0, allowed - yielding_.share_of(name))};
+    if (left.allowed == core::count_of(budget_counts_, key)) continue;
+    core::set_count(left, budget_counts_);
+    changes[name.namespace_name].push_back(left);
+  }
+  for (auto& [namespace_name, own] : changes)
+    listener_.on_budget_counts(namespace_name, std::move(own));
 }
 
 /// A pod that has no host from Kueue becomes managed when its Workload is admitted.
@@ -411,6 +436,7 @@ void Mirror::mark_outdated(Pod& pod) {
 
 void Mirror::evaluate_outdated() {
   read_again(yielding_.settle());
+  count_budgets();
   if (options_.evict_below_priority) listener_.on_room();
   reader::Document document;
   for (const std::string& key : std::exchange(outdated_, {})) {

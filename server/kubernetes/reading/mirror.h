@@ -46,8 +46,11 @@ class Mirror : public ObjectSink {
     /// Some pod should get a new version, so that the watch of pods has an event. `scheduled` is
     /// one that Tessera schedules, or null.
     virtual void on_quiet_watch(const Pod* scheduled) = 0;
-    /// A disruption budget of the namespace has changed, or its deletion has begun.
+    /// A disruption budget of the namespace covers other pods, or its deletion has begun.
     virtual void on_namespace(const std::string& namespace_name) = 0;
+    /// These entries of budget_counts() have changed.
+    virtual void on_budget_counts(const std::string& namespace_name,
+                                  std::vector<core::BudgetCount> changes) = 0;
     /// With `admits`, the Gang holds other quota than before.
     virtual void on_record(const Name& name, bool admits) = 0;
     /// A Workload of Kueue, or a pod that waits for it, has changed.
@@ -138,6 +141,8 @@ class Mirror : public ObjectSink {
   /// Returns the pods that have Pod::awaits_workload.
   const Members& awaiting(const Name& workload) const { return index_.awaiting(workload); }
   const std::map<std::string, Budget>& budgets(const std::string& namespace_name) const;
+  /// Returns what the budgets leave to gangs, after the share of the pods that yield.
+  const core::BudgetCounts& budget_counts() const { return budget_counts_; }
   bool has_budget(const Pod& pod) const;
   bool is_terminating(const std::string& namespace_name) const {
     return terminating_namespaces_.contains(namespace_name);
@@ -181,6 +186,8 @@ class Mirror : public ObjectSink {
   void read_again(const std::set<std::string>& readers);
   void read_binding_pods_again();
   std::string awaited_orphan(const Job& job, const std::string& key, reader::Value spec);
+  void put_budget(const Name& name, reader::Value object);
+  void count_budgets();
   void put_unstored(const Resource& resource, const Name& name, reader::Value object);
   void feed_definition(const std::string& key, live::Manifest copy);
   void put_workload(const Resource& resource, const Name& name, reader::Value object);
@@ -230,10 +237,12 @@ class Mirror : public ObjectSink {
   std::unordered_set<std::string> in_turns_, terminating_namespaces_, custom_kinds_;
   PodIndex index_;
   BudgetsByNamespace budgets_;
+  core::BudgetCounts budget_counts_;
+  std::set<std::string> uncounted_budgets_;  // These are keys, until count_budgets().
   Neighbors neighbors_{pods_, foreign_, nodes_};
   YieldingPods yielding_{options_.evict_below_priority,
                          {runtime_, feed_, nodes_, budgets_, [this] { listener_.on_outdated(); },
-                          [this](const std::string& name) { listener_.on_namespace(name); }}};
+                          [this](const Name& budget) { uncounted_budgets_.insert(budget.key()); }}};
   core::ShapePtr last_shape_;  // Equal pods mostly come one after another, and share it.
 };
 

@@ -158,7 +158,9 @@ void YieldingPods::share_budgets(const std::string& namespace_name) {
       if (used[&budget] > 0) shares[name] = used[&budget];
     }
   }
-  if (shares != shares_[namespace_name]) ports_.shares_changed(namespace_name);
+  for (const auto* some : {&shares, &shares_[namespace_name]}) {
+    for (const auto& each : *some) ports_.share_changed({namespace_name, each.first});
+  }
   shares_[namespace_name] = shares;
   if (shares.empty()) shares_.erase(namespace_name);
 }

@@ -37,8 +37,8 @@ class YieldingPods {
     Feed& feed;
     const NodeRoom& nodes;
     const BudgetsByNamespace& budgets;
-    std::function<void()> outdated;  // It asks for a call of settle() soon.
-    std::function<void(const std::string& namespace_name)> shares_changed;
+    std::function<void()> outdated;                         // It asks for a call of settle() soon.
+    std::function<void(const Name& budget)> share_changed;  // settle() may have changed it.
   };
   struct Candidate {
     const Pod* pod = nullptr;

@@ -170,6 +170,16 @@ TEST_F(Changes, RecoveryRefusesASnapshotThatLacksARow) {
   EXPECT_FALSE(server::Scheduler(make).recover(snapshot, true));
 }
 
+TEST_F(Changes, TheCountsOfBudgetsOutlastARestart) {
+  scheduler->order(core::order_with({{"ml/db", 1}, {"ml/web", 3}}), now);
+  settle();
+  take_snapshot();
+  scheduler->order(core::order_with({{"ml/db", 0}}), now);
+  settle();
+  restart();
+  EXPECT_EQ(*catalogue->state(false).budget_counts, (core::BudgetCounts{{"ml/web", 3}}));
+}
+
 TEST_F(Changes, TwoEditsOfOneVersionInOneTurnConflict) {
   const std::string head =
       R"({"metadata":{"resourceVersion":")" + std::to_string(gang("job-a")->version);

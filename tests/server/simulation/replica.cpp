@@ -62,9 +62,6 @@ void plant(PlantedBug bug, core::GangOrder& order) {
   if (bug == PlantedBug::kEvictsAtTakeover && order.what == kAdopt &&
       order.reason == core::EvictionReason::kWithdrawn)
     order.evicting = true;
-  if (bug == PlantedBug::kWholeBudget && order.facts) {
-    for (core::BudgetUse& each : order.facts->budgets) each.name += " of " + order.workload;
-  }
   if (bug == PlantedBug::kIgnoresSpares && order.admission) {
     std::vector<core::Slot> slots = core::slots_of(*order.admission);
     for (core::Slot& slot : slots) {
@@ -167,12 +164,27 @@ void Replica::write(std::vector<api::Write> writes, std::size_t,
   end_turn();
 }
 
+/// Gives each gang a budget of its own, which allows as much as the shared one.
+void Replica::split_budgets(std::vector<core::GangOrder>& orders) {
+  for (core::GangOrder& order : orders) {
+    for (const core::BudgetCount& each : order.budget_counts) core::set_count(each, budget_counts_);
+    if (!order.facts) continue;
+    for (core::BudgetUse& each : order.facts->budgets)
+      own_budgets_.insert(each.name += " of " + order.workload);
+  }
+  core::BudgetCounts counts;
+  for (const std::string& name : own_budgets_)
+    counts[name] = core::count_of(budget_counts_, name.substr(0, name.find(' ')));
+  if (!counts.empty()) orders.push_back(core::order_with(counts));
+}
+
 void Replica::order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
                     std::function<void(bool)> done) {
   if (network_.bug == PlantedBug::kNoAdoption)
     std::erase_if(orders,
                   [](const auto& each) { return each.what == core::GangOrder::What::kAdopt; });
   for (core::GangOrder& each : orders) plant(network_.bug, each);
+  if (network_.bug == PlantedBug::kWholeBudget) split_budgets(orders);
   if (lead) check_takeover();
   network_.orders += std::ssize(orders);
   intake_->order(orders, lead, process_.wall_time());

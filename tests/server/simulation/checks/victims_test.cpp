@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Pods are stopped only for a preemptor that can start, and within their disruption budgets.
+#include "server/scheduler/row_bodies.h"
 #include "tests/server/simulation/checks/cluster_fixture.h"
 
 namespace tessera::simulation {
@@ -198,6 +199,33 @@ TEST_F(Victims, AnotherVictimMakesUpTheRestBesideALargeService) {
   run(25);
   EXPECT_THAT(running("urgent"), SizeIs(2));
   EXPECT_THAT(running("web"), SizeIs(38));
+}
+
+TEST_F(Victims, APodThatBecomesUnreadyChangesNoOtherGangUnderItsBudget) {
+  add_rack("r", 40);
+  add_queue("a", 160);
+  const Replica& leader = serve();
+  const auto pods = start_web(40, 1);
+  const auto before = std::ssize(leader.journal());
+  controllers.crash_in_place(*pods.begin(), 10 * kSecond);
+  run(30);
+  std::set<std::string> gangs;
+  int counts = 0;
+  for (auto row = leader.journal().begin() + before; row != leader.journal().end(); ++row) {
+    if (row->kind == "decision") gangs.insert(server::read_gang_row(row->body)->workload->key());
+    if (row->kind == "order" && !server::read_order_row(row->body)->budget_counts.empty()) ++counts;
+  }
+  EXPECT_THAT(gangs, SizeIs(1));
+  EXPECT_EQ(counts, 2);
+}
+
+TEST_F(Victims, ANewLeaderKnowsWhatTheBudgetsAllow) {
+  serve();
+  start_web(4, 2);
+  fail_over();
+  add_job(urgent(2));
+  run(25);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
 }
 
 TEST_F(Victims, TwoPreemptorsShareOneBudget) {
