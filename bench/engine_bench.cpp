@@ -9,8 +9,6 @@
 #include <chrono>
 #include <deque>
 #include <memory>
-#include <mutex>
-#include <optional>
 #include <string>
 #include <thread>
 #include <unordered_map>
@@ -113,33 +111,6 @@ constexpr std::chrono::microseconds kPace{1'000};
 
 using Clock = std::chrono::steady_clock;
 
-/// What the records say of each workload. The coordinator writes it, and the benchmark reads it.
-class Stamps {
- public:
-  void take(const core::CycleRecord& record, Clock::time_point now) {
-    const std::lock_guard lock(mutex_);
-    for (const core::Submitted& each : record.submitted())
-      ids_.emplace(each.workload->name, each.gang);
-    for (const core::Admitted& each : record.admitted) placed_.emplace(each.workload->name, now);
-  }
-  /// Nothing: no recorded record names the workload yet.
-  std::optional<core::GangId> id(const core::Workload* workload) const {
-    const std::lock_guard lock(mutex_);
-    const auto at = ids_.find(workload->name);
-    return at == ids_.end() ? std::nullopt : std::optional(at->second);
-  }
-  std::optional<Clock::time_point> placed(const core::Workload* workload) const {
-    const std::lock_guard lock(mutex_);
-    const auto at = placed_.find(workload->name);
-    return at == placed_.end() ? std::nullopt : std::optional(at->second);
-  }
-
- private:
-  mutable std::mutex mutex_;
-  std::unordered_map<std::string, core::GangId> ids_;
-  std::unordered_map<std::string, Clock::time_point> placed_;
-};
-
 enum class Adversaries : std::uint8_t { kNone, kSome, kHard };
 struct OthersRow {
   const char* name;
@@ -152,41 +123,37 @@ constexpr OthersRow kOthersRows[] = {
 /// fixed pace, whether or not the engine keeps up. Every hundredth gang is an adversary; it ends
 /// when four more adversaries have come.
 std::vector<Clock::duration> waits_of_others(std::uint32_t nodes, Adversaries kind) {
-  const bool disturbed = kind != Adversaries::kNone;
-  Stamps stamps;
-  EngineSpec spec{.nodes = nodes, .balanced = true};
-  spec.published = [&stamps](const core::CycleRecord& each) { stamps.take(each, Clock::now()); };
-  EngineLoad load(std::move(spec));
+  EngineLoad load({.nodes = nodes, .balanced = true});
   load.fill(kUsedPercent);
-  using Gang = std::shared_ptr<const core::Workload>;
-  std::vector<std::pair<Gang, Clock::time_point>> sent;
-  std::deque<Gang> adversaries;
-  Clock::time_point next = Clock::now();
-  for (std::size_t i = 0; sent.size() < kOthers; ++i) {
-    std::this_thread::sleep_until(next += kPace);
-    std::vector<core::Input> inputs;
-    if (disturbed && i % kEveryAdversary == kEveryAdversary - 1) {
-      const std::size_t number = i / kEveryAdversary;
-      inputs.push_back(load.arrival(kind == Adversaries::kSome ? adversary(nodes, number)
-                                                               : hard_adversary(number)));
-      adversaries.push_back(load.last_arrival());
-      const auto id = stamps.id(adversaries.front().get());
-      if (adversaries.size() > kAdversariesWait && id) {
-        inputs.emplace_back(core::Finish{*id});
-        adversaries.pop_front();
-      }
-      load.driver().submit(std::move(inputs));
-      continue;
-    }
-    inputs = load.instant(1);
-    sent.emplace_back(load.last_arrival(), Clock::now());
-    load.driver().submit(std::move(inputs));
-  }
-  load.take(load.driver().settle());
+  std::unordered_map<std::string, Clock::time_point> due_times;
+  std::deque<core::GangId> adversaries;
   std::vector<Clock::duration> waits;
-  for (const auto& [gang, since] : sent) {
-    const auto placed = stamps.placed(gang.get());
-    if (placed) waits.push_back(*placed - since);
+  Clock::time_point next = Clock::now();
+  for (std::size_t i = 0; due_times.size() < kOthers;) {
+    std::this_thread::sleep_until(next);
+    for (const Clock::time_point now = Clock::now(); next <= now && due_times.size() < kOthers;
+         next += kPace, ++i) {
+      if (kind == Adversaries::kNone || i % kEveryAdversary != kEveryAdversary - 1) {
+        load.driver().submit(load.instant(1));
+        due_times.emplace(load.last_arrival()->name, next);
+        continue;
+      }
+      const std::size_t number = i / kEveryAdversary;
+      std::vector<core::Input> inputs{load.arrival(
+          kind == Adversaries::kSome ? adversary(nodes, number) : hard_adversary(number))};
+      for (; adversaries.size() >= kAdversariesWait; adversaries.pop_front())
+        inputs.emplace_back(core::Finish{adversaries.front()});
+      load.driver().submit(std::move(inputs));
+    }
+    for (const auto& record : load.driver().settle()) {
+      for (const core::Submitted& each : record->submitted()) {
+        if (!due_times.contains(each.workload->name)) adversaries.push_back(each.gang);
+      }
+      for (const core::Admitted& each : record->admitted) {
+        const auto due = due_times.find(each.workload->name);
+        if (due != due_times.end()) waits.push_back(Clock::now() - due->second);
+      }
+    }
   }
   return waits;
 }

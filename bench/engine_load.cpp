@@ -57,7 +57,7 @@ std::shared_ptr<const core::Inventory> make_inventory(const EngineSpec& spec) {
 }
 
 std::unique_ptr<core::Engine> make_engine(const std::shared_ptr<const core::Inventory>& inventory,
-                                          EngineSpec& spec) {
+                                          const EngineSpec& spec) {
   core::EngineOptions options;
   options.live = spec.live;
   if (spec.shares_by_use) options.fair_use.emplace().across_queues = true;
@@ -68,7 +68,6 @@ std::unique_ptr<core::Engine> make_engine(const std::shared_ptr<const core::Inve
   }
   actors::ActorEngineOptions system;
   system.engine = options;
-  system.hooks.published = std::move(spec.published);
   return std::make_unique<actors::ActorEngine>(inventory, std::move(system));
 }
 
@@ -76,7 +75,7 @@ std::unique_ptr<core::Engine> make_engine(const std::shared_ptr<const core::Inve
 
 const char* text(Runner runner) { return runner == Runner::kLocal ? "local" : "actors"; }
 
-EngineLoad::EngineLoad(EngineSpec spec)
+EngineLoad::EngineLoad(const EngineSpec& spec)
     : inventory_(make_inventory(spec)), shape_(nvl_gangs()[kOneRack]), random_(spec.seed) {
   for (const topology::NodeRecord& node : inventory_->nodes) {
     if (node.usable()) gpus_ += node.allocatable.get(topology::gpu_resource());

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <random>
 #include <vector>
@@ -29,8 +28,7 @@ const char* text(Runner runner);
 struct EngineSpec {
   std::uint32_t nodes = 0;
   Runner runner = Runner::kActors;
-  bool balanced = false;                                      // profile with balanced placement
-  std::function<void(const core::CycleRecord&)> published{};  // See actors::Hooks.
+  bool balanced = false;  // profile with balanced placement
   std::uint32_t seed = 13;
   bool live = false;  // nodes may change
   /// The LocalQueues take turns among the ClusterQueues, and those among the cohorts.
@@ -40,7 +38,7 @@ struct EngineSpec {
 
 class EngineLoad {
  public:
-  explicit EngineLoad(EngineSpec spec);
+  explicit EngineLoad(const EngineSpec& spec);
 
   core::Engine& driver() { return *driver_; }
   const core::Inventory& inventory() const { return *inventory_; }

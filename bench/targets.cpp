@@ -54,7 +54,7 @@ constexpr TargetRow kTargets[] = {
     {"BM_EngineBacklogMessages", 100'000, "actors", {4, 0, 0}},
     {"BM_EngineBacklogAvoided", 100'000, "", {90, 0, 0}},
     {"BM_FairUseRatio", 100'000, "", {80, 0, 0}},
-    {"BM_EngineSubmit", 100'000, "actors", {300, 0, 0}},
+    {"BM_EngineSubmit", 100'000, "actors", {150, 0, 0}},
     {"BM_EngineOthers", 100'000, "disturbed", {.disturbed = 2}},
     {"BM_EngineOthers", 100'000, "hard", {.disturbed = 2}},
     {"BM_LostRack", 100'000, "", {1'000, 0, 0}},

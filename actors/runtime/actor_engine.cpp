@@ -10,6 +10,7 @@
 #include <system_error>
 #include <thread>
 
+#include "actors/runtime/actor_pool.h"
 #include "actors/runtime/messages.h"
 #include "topology/cores.h"
 #include "topology/thread_probe.h"
@@ -17,20 +18,24 @@
 namespace tessera::actors {
 namespace {
 
-/// The solver gets all cores, since the actors have little to do during a long search. The
-/// planner's thread is one of the solver's.
+/// The solver gets all cores, since the actors have little to do during a long search. The thread
+/// that runs the planner is one of the solver's.
 void share_out_threads(int& actors, int& solver) {
   const int cores = topology::usable_cores();
-  if (actors == 0) actors = std::max(1, solver == 0 ? cores / 2 + 1 : cores + 1 - solver);
+  if (actors == 0) actors = std::max(1, solver == 0 ? cores / 2 : cores - solver);
   if (solver == 0) solver = cores;
 }
 
 std::unique_ptr<caf::actor_system_config> make_config(const ActorEngineOptions& options) {
   auto config = std::make_unique<caf::actor_system_config>();
-  config->set("scheduler.max-threads", static_cast<std::size_t>(options.actor_threads));
-  // Few workers wait often. A shared queue wakes a worker at once; a stealing worker would sleep
-  // between its looks.
-  config->set("scheduler.policy", options.by_hand ? caf::atom("testing") : caf::atom("sharing"));
+  if (options.by_hand) {
+    config->set("scheduler.policy", caf::atom("testing"));
+    return config;
+  }
+  config->module_factories.emplace_back([&options](caf::actor_system& system) {
+    return new ActorPool(system, static_cast<std::size_t>(options.actor_threads),
+                         options.actors_per_thread);
+  });
   return config;
 }
 
@@ -50,8 +55,8 @@ ActorEngineOptions complete(ActorEngineOptions options, const core::EngineOption
 /// CAF can neither end nor go on if it gets only some of its threads.
 ActorEngineOptions with_threads(ActorEngineOptions options) {
   if (options.by_hand) return options;
-  // Beside the workers: the planner and CAF's clock. The memory is for their first allocations.
-  constexpr int kOwnThreads = 2;
+  // CAF has one thread for printing. The memory is for the first allocations of the threads.
+  constexpr int kOwnThreads = 1;
   constexpr std::size_t kFirstBytes = std::size_t{24} << 20;
   const int threads = options.actor_threads + kOwnThreads + options.engine.solver_threads - 1;
   if (const std::error_code refused = topology::try_threads(threads, kFirstBytes)) {
@@ -70,8 +75,7 @@ class ActorEngine::State {
         config_(make_config(options_)),
         caf_(*config_),
         outside_(caf_) {
-    const CoordinatorOptions coordinator{options_.limits, !options_.by_hand};
-    coordinator_ = caf_.spawn<Coordinator>(start, &options_.hooks, coordinator);
+    coordinator_ = caf_.spawn<Coordinator>(start, &options_.hooks, options_.limits);
     // CAF binds the thread that starts a system to it, and no other thread could then end it.
     caf::logger::set_current_actor_system(nullptr);
   }
@@ -79,8 +83,7 @@ class ActorEngine::State {
   ~State() {
     outside_->send_exit(coordinator_, caf::exit_reason::user_shutdown);
     coordinator_ = nullptr;
-    // Nothing else runs the actors now.
-    if (options_.by_hand) dynamic_cast<caf::scheduler::test_coordinator&>(caf_.scheduler()).run();
+    run_actors();
   }
 
   void submit(std::vector<core::Input> inputs) {
@@ -90,14 +93,15 @@ class ActorEngine::State {
 
   std::vector<std::shared_ptr<const core::CycleRecord>> settle() {
     std::vector<std::shared_ptr<const core::CycleRecord>> records;
-    outside_->request(coordinator_, caf::infinite, SettleRequest{})
-        .receive(
-            [&](const Settled& settled) {
-              records = std::move(*settled.records);
-              next_deadline_ = settled.next_deadline;
-              counters_ = settled.counters;
-            },
-            [&](const caf::error& error) { abort_with(caf_.render(error)); });
+    auto response = outside_->request(coordinator_, caf::infinite, SettleRequest{});
+    run_actors();
+    response.receive(
+        [&](const Settled& settled) {
+          records = std::move(*settled.records);
+          next_deadline_ = settled.next_deadline;
+          counters_ = settled.counters;
+        },
+        [&](const caf::error& error) { abort_with(caf_.render(error)); });
     return records;
   }
 
@@ -109,6 +113,14 @@ class ActorEngine::State {
   }
 
  private:
+  void run_actors() {
+    if (options_.by_hand) {
+      dynamic_cast<caf::scheduler::test_coordinator&>(caf_.scheduler()).run();
+    } else {
+      dynamic_cast<ActorPool&>(caf_.scheduler()).run();
+    }
+  }
+
   // Declared in this order: the actor system waits for its actors before the hooks go.
   ActorEngineOptions options_;
   std::unique_ptr<caf::actor_system_config> config_;

@@ -18,9 +18,11 @@ namespace tessera::actors {
 struct ActorEngineOptions {
   core::EngineOptions engine;
   core::CycleLimits limits;
-  /// Threads of the pool that runs all actors except the planner. 0: chosen by
-  /// the number of cores, as engine.solver_threads is.
+  /// These threads help the caller of settle() to run the actors. With 0, the number of cores
+  /// decides, as for engine.solver_threads.
   int actor_threads = 0;
+  /// ActorPool describes this. So many shards take about as long as waking a thread.
+  std::size_t actors_per_thread = 8;
   /// Actors run only when the owner of the CAF system runs them, in one thread (tests).
   bool by_hand = false;
   Hooks hooks;

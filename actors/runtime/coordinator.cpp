@@ -15,13 +15,12 @@ constexpr std::size_t kMostFailures = 3;  // within a minute
 }  // namespace
 
 Coordinator::Coordinator(caf::actor_config& config, const core::EngineStart& start,
-                         const Hooks* hooks, const CoordinatorOptions& options)
+                         const Hooks* hooks, const core::CycleLimits& limits)
     : caf::event_based_actor(config),
       hooks_(hooks),
-      options_(options),
       definitions_(start.definitions),
       order_(start.planner->options().profile.rounds),
-      cycle_(definitions_, start.planner->options(), options.limits, *this) {
+      cycle_(definitions_, start.planner->options(), limits, *this) {
   if (hooks_->observer != nullptr) hooks_->observer->on_actor(id(), Role::kCoordinator);
   // Done before the planner belongs to another actor.
   const std::shared_ptr<core::Owners> owners = start.planner->make_owners();
@@ -35,8 +34,7 @@ void Coordinator::note(const caf::actor& actor, Role role) const {
 }
 
 void Coordinator::spawn_planner(const std::shared_ptr<core::PlannerState>& planner) {
-  planner_ = options_.detached ? spawn<caf::detached>(planner_shell, hooks_, planner)
-                               : spawn(planner_shell, hooks_, planner);
+  planner_ = spawn(planner_shell, hooks_, planner);
   note(planner_, Role::kPlanner);
   if (hooks_->observer != nullptr) hooks_->observer->on_planner(planner);
 }
@@ -203,7 +201,6 @@ void Coordinator::commit(const core::TouchedOwners& owners, core::CycleNumber cy
 }
 
 void Coordinator::publish(std::shared_ptr<const core::CycleRecord> record) {
-  if (hooks_->published) hooks_->published(*record);
   records_.push_back(std::move(record));
 }
 

@@ -21,16 +21,11 @@
 
 namespace tessera::actors {
 
-struct CoordinatorOptions {
-  core::CycleLimits limits;
-  bool detached = true;  // The planner has its own thread.
-};
-
 class Coordinator : public caf::event_based_actor, private core::CyclePorts {
  public:
   /// `hooks` outlive the actor.
   Coordinator(caf::actor_config& config, const core::EngineStart& start, const Hooks* hooks,
-              const CoordinatorOptions& options);
+              const core::CycleLimits& limits);
 
   caf::behavior make_behavior() override;
   const char* name() const override { return "coordinator"; }
@@ -75,7 +70,6 @@ class Coordinator : public caf::event_based_actor, private core::CyclePorts {
   void tell_settled();
 
   const Hooks* hooks_;
-  CoordinatorOptions options_;
   std::shared_ptr<const core::Definitions> definitions_;  // of the queues
   config::Rounds order_;
   core::Cycle cycle_;

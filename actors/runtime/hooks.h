@@ -49,8 +49,6 @@ struct Hooks {
   /// The first item of a cycle that an owner ("shard", "root") is to refuse, UINT32_MAX for none: a
   /// failpoint of tests.
   std::function<std::uint32_t(const char* actor, core::CycleNumber cycle)> refuse;
-  /// Called by the coordinator with each record that it publishes, to measure latency.
-  std::function<void(const core::CycleRecord&)> published;
   ActorObserver* observer = nullptr;  // may be null
 };
 

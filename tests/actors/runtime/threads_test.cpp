@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Threads change no record: the records are the same for any number of threads in the solver and
 // among the actors, and for the engine in the calling thread.
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
+#include <atomic>
 #include <cstdio>
-#include <map>
+#include <latch>
 #include <mutex>
 #include <set>
 #include <string_view>
@@ -31,6 +32,7 @@ ActorEngineOptions with_threads(config::Rounds rounds, int solver, int actors) {
   options.engine.solver_threads = solver;
   options.engine.parallel_leaves = 1;
   options.actor_threads = actors;
+  options.actors_per_thread = 1;
   return options;
 }
 
@@ -96,23 +98,61 @@ INSTANTIATE_TEST_SUITE_P(Rounds, SameDecisions,
                            return each.param == config::Rounds::kKueue ? "kueue" : "sequential";
                          });
 
-/// Which threads ran an actor of each kind.
+/// The threads that have run an actor.
 class SeenThreads {
  public:
-  void note(const char* actor) {
+  void note() {
     const std::lock_guard lock(mutex_);
-    const bool alone = std::string_view(actor) == "planner";
-    threads_[alone ? actor : "pool"].insert(std::this_thread::get_id());
+    threads_.insert(std::this_thread::get_id());
   }
-  std::set<std::thread::id> of(const std::string& actor) {
-    const std::lock_guard lock(mutex_);
-    return threads_[actor];
-  }
+  /// Call this only while the engine has settled.
+  const std::set<std::thread::id>& all() const { return threads_; }
 
  private:
   std::mutex mutex_;
-  std::map<std::string, std::set<std::thread::id>> threads_;
+  std::set<std::thread::id> threads_;
 };
+
+/// Returns a script without instants for racks of one host.
+EngineScript script_with_racks(int racks) {
+  std::string hosts;
+  for (int i = 0; i < racks; ++i)
+    hosts += " b/r" + std::to_string(i) + "/h" + std::to_string(i) + ":4";
+  return test::engine_script(hosts, "q:80000", "");
+}
+
+core::Input gang_of(std::int64_t hosts) {
+  return core::Submit{std::make_shared<const core::Workload>(
+      test::ClusterBuilder().workload("g", {test::pods("main", hosts, 4)}))};
+}
+
+TEST(ActorPool, RunsASmallCycleInTheCallingThread) {
+  SeenThreads seen;
+  ActorEngineOptions options;
+  options.actor_threads = 2;
+  options.hooks.enter = [&](const char*) { seen.note(); };
+  ActorEngine engine(script_with_racks(100).inventory, std::move(options));
+  engine.settle();  // Each new actor runs once, without a message.
+  engine.submit({gang_of(2)});
+  EXPECT_THAT(engine.settle().at(0)->admitted, testing::SizeIs(1));
+  EXPECT_EQ(seen.all(), std::set{std::this_thread::get_id()});
+}
+
+/// The first shard goes on only when another thread has begun a second one.
+TEST(ActorPool, WakesAHelperForTheShardsOfALargePlan) {
+  std::latch two_shards(2);
+  std::atomic<int> shards = 0;
+  ActorEngineOptions options;
+  options.actor_threads = 1;
+  options.engine.shard_level = test::kRack;
+  options.hooks.enter = [&](const char* actor) {
+    if (std::string_view(actor) == "shard" && ++shards <= 2) two_shards.arrive_and_wait();
+  };
+  ActorEngine engine(script_with_racks(100).inventory, std::move(options));
+  engine.submit({gang_of(100)});
+  EXPECT_THAT(engine.settle().at(0)->admitted, testing::SizeIs(1));
+  EXPECT_EQ(shards, 200) << "each shard reserves and commits";
+}
 
 class AllThreads : public testing::TestWithParam<int> {};
 
@@ -135,7 +175,7 @@ TEST_P(AllThreads, CountInParallelAndChangeNoDecision) {
   SeenThreads seen;
   ActorEngineOptions options = with_threads(config::Rounds::kSequential, GetParam(), GetParam());
   options.engine.profile.index_max_keys = 2;
-  options.hooks.enter = [&](const char* actor) { seen.note(actor); };
+  options.hooks.enter = [&](const char*) { seen.note(); };
   test::EngineObjects objects;
   options.hooks.observer = &objects;
   ActorEngine system(script.inventory, std::move(options));
@@ -143,10 +183,7 @@ TEST_P(AllThreads, CountInParallelAndChangeNoDecision) {
   EXPECT_EQ(test::decision_hash(system.settle()), test::decision_hash(serial.settle()));
   const solver::Workers& workers = objects.planner().worlds().current().live_index().workers();
   EXPECT_EQ(workers.parallel_runs() > 0, GetParam() > 1);
-  EXPECT_LE(std::ssize(seen.of("pool")), GetParam());
-  const std::set<std::thread::id> own = seen.of("planner");
-  ASSERT_EQ(own.size(), 1u);
-  EXPECT_EQ(seen.of("pool").count(*own.begin()), 0u) << "the planner shares its thread";
+  EXPECT_LE(std::ssize(seen.all()), GetParam() + 1);
 }
 
 INSTANTIATE_TEST_SUITE_P(Counts, AllThreads, testing::ValuesIn(kThreads));
