@@ -123,27 +123,34 @@ bool DomainTree::path_of(const NodeRecord& node, std::vector<Symbol>& path) cons
   return true;
 }
 
+std::optional<LeftOutNode> DomainTree::why_left_out(NodeId id, const NodeRecord& node) const {
+  if (!carries(node.labels, flavor_labels_)) return LeftOutNode{id, LeftOut::kFlavorLabels};
+  const int missing = topology_.first_missing(node);
+  const bool fits = missing < 0 || (open_ && topology_.allows_unlabelled(node.labels));
+  if (!node.usable() && !(live_ && fits))
+    return LeftOutNode{id, node.ready ? LeftOut::kCordoned : LeftOut::kNotReady};
+  if (!fits) return LeftOutNode{id, LeftOut::kMissingLevel, missing};
+  return std::nullopt;
+}
+
+void DomainTree::update_left_out(NodeId id, const NodeRecord& node) {
+  auto at = std::partition_point(left_out_.begin(), left_out_.end(),
+                                 [id](const LeftOutNode& each) { return each.node < id; });
+  if (at != left_out_.end() && at->node == id) at = left_out_.erase(at);
+  if (const std::optional<LeftOutNode> why = why_left_out(id, node)) left_out_.insert(at, *why);
+}
+
 DomainTree::Members DomainTree::select(std::span<const NodeRecord> nodes) {
   Members members;
   members.columns.resize(topology_.levels.size());
   for (std::uint32_t i = 0; i < nodes.size(); ++i) {
-    const NodeRecord& node = nodes[i];
-    if (!carries(node.labels, flavor_labels_)) {
-      left_out_.push_back({NodeId{i}, LeftOut::kFlavorLabels});
+    if (const std::optional<LeftOutNode> why = why_left_out(NodeId{i}, nodes[i])) {
+      left_out_.push_back(*why);
       continue;
     }
-    const int missing = topology_.first_missing(node);
-    const bool fits = missing < 0 || (open_ && topology_.allows_unlabelled(node.labels));
-    if (!node.usable() && !(live_ && fits)) {
-      left_out_.push_back({NodeId{i}, node.ready ? LeftOut::kCordoned : LeftOut::kNotReady});
-    } else if (!fits) {
-      left_out_.push_back({NodeId{i}, LeftOut::kMissingLevel, missing});
-    } else {
-      members.nodes.push_back(NodeId{i});
-      for (std::size_t level = 0; level < topology_.levels.size(); ++level) {
-        members.columns[level].push_back(topology_.value(node, level).value_or(Symbol()));
-      }
-    }
+    members.nodes.push_back(NodeId{i});
+    for (std::size_t level = 0; level < topology_.levels.size(); ++level)
+      members.columns[level].push_back(topology_.value(nodes[i], level).value_or(Symbol()));
   }
   return members;
 }

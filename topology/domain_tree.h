@@ -204,9 +204,11 @@ class DomainTree {
   /// not. False if the node belongs to no leaf. The caller keeps `path` to reuse its memory.
   bool path_of(const NodeRecord& node, std::vector<Symbol>& path) const;
 
-  /// In node order, as of the build. A node outside the flavor has the cause kFlavorLabels,
-  /// whatever else is wrong with the node.
+  /// In node order. A node outside the flavor has the cause kFlavorLabels, whatever else is wrong
+  /// with the node.
   const std::vector<LeftOutNode>& left_out() const { return left_out_; }
+  /// Updates left_out() for a node that is new or has changed.
+  void update_left_out(NodeId id, const NodeRecord& node);
   /// Shown host-level leaves that hold several nodes. The capacity of such a leaf is the sum over
   /// its nodes; its path, labels and taints are those of the first node.
   std::vector<LeafId> shared_hostnames() const;
@@ -223,6 +225,7 @@ class DomainTree {
     return (std::uint64_t{parent_plus_one} << 32) | value.id();
   }
 
+  std::optional<LeftOutNode> why_left_out(NodeId id, const NodeRecord& node) const;
   Members select(std::span<const NodeRecord> nodes);
   void leave_out_doubles(std::span<const NodeRecord> nodes, Members& members);
   void number_domains(const Members& members, const std::vector<std::uint32_t>& order,

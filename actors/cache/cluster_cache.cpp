@@ -111,9 +111,11 @@ ClusterUsage& ClusterCache::healthy() {
   if (!any_node_broken()) return empty();
   if (!healthy_) {
     healthy_nodes_ = healthy_nodes(state_.nodes);
-    healthy_cluster_ =
-        std::make_unique<Cluster>(healthy_nodes_, flavors_, profile_,
-                                  is_live() ? topology::TreeUse::kLive : topology::TreeUse::kOnce);
+    const std::size_t coming = is_live() ? coming_nodes(healthy_nodes_.size()) : 0;
+    healthy_nodes_.reserve(healthy_nodes_.size() + coming);
+    healthy_cluster_ = std::make_unique<Cluster>(
+        healthy_nodes_, flavors_, profile_,
+        is_live() ? topology::TreeUse::kLive : topology::TreeUse::kOnce, coming);
     healthy_ =
         std::make_unique<ClusterUsage>(*healthy_cluster_, flavors_, idle_, index_, topologies_);
   }
@@ -406,14 +408,29 @@ void ClusterCache::follow_in_other_worlds(topology::NodeId node,
   }
 }
 
+bool ClusterCache::add_healthy_node(topology::NodeRecord record, ClusterUsage& healthy) {
+  if (!healthy_cluster_->may_add(record)) return false;
+  healthy_nodes_.push_back(std::move(record));
+  return healthy_cluster_->add_node(healthy_nodes_, healthy.scratch_capacity(),
+                                    healthy.live_index());
+}
+
 ClusterCache::Followed ClusterCache::add_node(const topology::NodeRecord& record) {
   stale_ = stale_ || counts_by_domain() || !cluster_->may_add(record);
   if (stale_) {
     added_.insert_or_assign(record.name, record);
     return {false, std::nullopt};
   }
-  forget_other_worlds();
   const topology::NodeId node{static_cast<std::uint32_t>(state_.nodes.size())};
+  std::unique_ptr<ClusterUsage> healthy = std::move(healthy_);
+  std::optional<std::vector<bool>> broken = std::move(broken_);
+  forget_other_worlds();
+  if (healthy && add_healthy_node(healthy_node(record), *healthy)) healthy_ = std::move(healthy);
+  if (broken && (!broken->empty() || !is_healthy(record))) {
+    broken->resize(state_.nodes.size());
+    broken->push_back(!is_healthy(record));
+  }
+  broken_ = std::move(broken);
   state_.own_nodes.push_back(record);
   state_.nodes = state_.own_nodes;
   stale_ = !cluster_->add_node(state_.nodes, current_->scratch_capacity(), current_->live_index());

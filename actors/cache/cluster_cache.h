@@ -140,6 +140,8 @@ class ClusterCache {
  private:
   void book_state(ClusterUsage& books, RunningClaims& claims, Accounting& accounting) const;
   Followed add_node(const topology::NodeRecord& record);
+  /// Returns false if the healthy world must be built anew.
+  bool add_healthy_node(topology::NodeRecord record, ClusterUsage& healthy);
   /// Spares and claims know the hosts of their domains.
   bool counts_by_domain() const;
   Followed give_up();

@@ -202,7 +202,7 @@ bool Cluster::update_node(topology::NodeId node, const NodeRecord& before, bool 
   if (!capacity.resize_node(node, before.allocatable, now.allocatable)) return false;
   empty_->resize_node(node, before.allocatable, now.allocatable);
   if (tree_hosts_) tree_hosts_->forget_promises();
-  if (has_same_place(before, now)) return true;
+  if (!moves && has_same_place(before, now)) return true;
   by_label_.reset();
   if (moves) tree_hosts_.reset();
   if (tree_hosts_) tree_hosts_->forget_barred();

@@ -6,8 +6,7 @@
 namespace tessera::core {
 
 LiveInventory::LiveInventory(Inventory inventory)
-    : inventory_(std::make_shared<Inventory>(std::move(inventory))),
-      flavors_(resolve_flavors(*inventory_)) {
+    : inventory_(std::make_shared<Inventory>(std::move(inventory))) {
   constexpr std::size_t kLeastRoom = 4096;
   inventory_->workloads.reserve(2 * inventory_->workloads.size() + kLeastRoom);
 
@@ -22,16 +21,19 @@ void LiveInventory::index_pod(std::size_t position) {
   if (!pod.workload.empty()) pods_of_[pod.workload].insert(position);
 }
 
-topology::NodeRecord* LiveInventory::place_of(const topology::NodeRecord& node) const {
-  std::vector<topology::NodeRecord>& nodes = inventory_->nodes;
-  const auto at = std::partition_point(nodes.begin(), nodes.end(), [&](const auto& each) {
-    return each.name.view() < node.name.view();
-  });
-  if (at == nodes.end() || at->name != node.name) return nullptr;
-  for (const Symbol label : changed_labels(at->labels, node.labels)) {
-    if (is_placing_label(label, inventory_->topologies, flavors_)) return nullptr;
-  }
-  return &*at;
+std::optional<topology::NodeId> LiveInventory::find_node(std::string_view name) const {
+  if (const auto joined = joined_.find(name); joined != joined_.end()) return joined->second;
+  const auto first = inventory_->nodes.begin(), end = inventory_->nodes.end() - std::ssize(joined_);
+  const auto at =
+      std::partition_point(first, end, [&](const auto& each) { return each.name.view() < name; });
+  if (at == end || at->name.view() != name) return std::nullopt;
+  return topology::NodeId{static_cast<std::uint32_t>(at - first)};
+}
+
+void LiveInventory::sort_nodes() {
+  if (std::exchange(joined_, {}).empty()) return;
+  std::sort(inventory_->nodes.begin(), inventory_->nodes.end(),
+            [](const auto& a, const auto& b) { return a.name.view() < b.name.view(); });
 }
 
 std::set<std::size_t> LiveInventory::pods_near(const InventoryChanges& changes) const {
@@ -54,14 +56,19 @@ std::set<std::size_t> LiveInventory::pods_near(const InventoryChanges& changes) 
 
 bool LiveInventory::has_room(const InventoryChanges& changes) const {
   return inventory_->workloads.size() + changes.workloads.size() <=
-             inventory_->workloads.capacity() &&
-
-         std::all_of(changes.nodes.begin(), changes.nodes.end(),
-                     [&](const auto& node) { return place_of(node) != nullptr; });
+         inventory_->workloads.capacity();
 }
 
 void LiveInventory::apply(const InventoryChanges& changes) {
-  for (const topology::NodeRecord& node : changes.nodes) *place_of(node) = node;
+  std::vector<topology::NodeRecord>& nodes = inventory_->nodes;
+  for (const topology::NodeRecord& node : changes.nodes) {
+    if (const std::optional<topology::NodeId> known = find_node(node.name.view())) {
+      nodes[index(*known)] = node;
+    } else {
+      joined_.emplace(node.name.str(), topology::NodeId{static_cast<std::uint32_t>(nodes.size())});
+      nodes.push_back(node);
+    }
+  }
   for (const auto& [key, workload] : changes.workloads) {
     workloads_.erase(key);
     if (!workload) continue;
@@ -91,7 +98,8 @@ InventoryChanges LiveInventory::undoing(const InventoryChanges& changes) const {
     undo.workloads[each.first] = inventory_->workloads[workloads_.at(each.first)];
   for (const auto& each : changes.pods)
     undo.pods[each.first] = inventory_->pods[pods_.at(each.first)];
-  for (const topology::NodeRecord& node : changes.nodes) undo.nodes.push_back(*place_of(node));
+  for (const topology::NodeRecord& node : changes.nodes)
+    undo.nodes.push_back(inventory_->nodes[index(find_node(node.name.view()).value())]);
   return undo;
 }
 

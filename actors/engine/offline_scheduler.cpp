@@ -173,6 +173,7 @@ class OfflineScheduler::State {
     const std::vector<GangId> gangs = learn(engine_.settle(), adopted);
     for (const GangId gang : gangs) holding_.emplace(positions_.at(gang), gang);
     if (rebuilds() != earlier_rebuilds) {
+      live_->sort_nodes();
       holders_.reset();
       judge_ = new_judge();
       return false;
@@ -388,6 +389,25 @@ class OfflineScheduler::State {
     }
   }
 
+  /// A new engine may no longer find the pods of an admission on such a node, so it would name
+  /// other blockers than this one.
+  bool moves_while_in_use(const topology::NodeRecord& node) const {
+    const std::optional<topology::NodeId> known = live_->find_node(node.name.view());
+    if (!known) return false;
+    const auto labels = changed_labels(inventory_->nodes[index(*known)].labels, node.labels);
+    const auto is_placing = [this](Symbol label) {
+      return is_placing_label(label, inventory_->topologies, definitions_->flavors);
+    };
+    const topology::Capacity& capacity = view_.capacity();
+    const auto has_pods = [&](topology::CellId cell) {
+      return capacity.amount(topology::Basis::kFree, topology::pods_resource(), cell) !=
+             capacity.amount(topology::Basis::kEmpty, topology::pods_resource(), cell);
+    };
+    const auto cells = capacity.cells().cells_of_node(*known);
+    return std::any_of(labels.begin(), labels.end(), is_placing) &&
+           std::any_of(cells.begin(), cells.end(), has_pods);
+  }
+
   /// Exclusive groups own domains from the start, and without queues each name of one is defined.
   bool may_follow(const InventoryChanges& changes) const {
     const auto is_plain = [&](const auto& change) {
@@ -400,7 +420,9 @@ class OfflineScheduler::State {
                            (inventory_->has_queues ||
                             definitions_->directory.queues().contains(workload->queue)));
     };
+    const auto moves_pods = [this](const auto& node) { return moves_while_in_use(node); };
     return live_->has_room(changes) &&
+           std::none_of(changes.nodes.begin(), changes.nodes.end(), moves_pods) &&
            std::all_of(changes.workloads.begin(), changes.workloads.end(), is_plain);
   }
 

@@ -32,7 +32,7 @@ class OfflineScheduler : public ClusterView {
   OfflineScheduler(std::shared_ptr<const Inventory> inventory, const EngineOptions& options);
   /// The same, with an inventory that nobody else keeps.
   OfflineScheduler(Inventory inventory, const EngineOptions& options);
-  /// With an inventory that follow() changes. Nodes and definitions stay as they are.
+  /// With an inventory that follow() changes. Definitions stay, and no node goes.
   OfflineScheduler(std::shared_ptr<LiveInventory> inventory, EngineOptions options);
   ~OfflineScheduler() override;
 

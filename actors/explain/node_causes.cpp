@@ -44,7 +44,7 @@ std::string left_out_text(const topology::LeftOutNode& node, const Flavor& flavo
   return "";
 }
 
-/// Nodes that a cause excludes. Nodes of a view stand in the order of their names.
+/// Nodes that a cause excludes.
 struct Excluded {
   std::string text;
   std::vector<topology::NodeId> nodes;
@@ -60,6 +60,9 @@ std::vector<NodeCause> in_order(const std::vector<Excluded>& causes,
     std::vector<topology::NodeId>& all = by_text[cause.text];
     all.insert(all.end(), cause.nodes.begin(), cause.nodes.end());
   }
+  const auto by_name = [records](topology::NodeId a, topology::NodeId b) {
+    return records[topology::index(a)].name.view() < records[topology::index(b)].name.view();
+  };
   std::vector<NodeCause> out;
   for (auto& [text, nodes] : by_text) {
     NodeCause& cause = out.emplace_back();
@@ -67,10 +70,10 @@ std::vector<NodeCause> in_order(const std::vector<Excluded>& causes,
     cause.count = nodes.size();
     if (most_named < nodes.size()) {
       const auto end = nodes.begin() + static_cast<std::ptrdiff_t>(most_named);
-      std::partial_sort(nodes.begin(), end, nodes.end());
+      std::partial_sort(nodes.begin(), end, nodes.end(), by_name);
       nodes.erase(end, nodes.end());
-    } else if (!std::is_sorted(nodes.begin(), nodes.end())) {
-      std::sort(nodes.begin(), nodes.end());
+    } else if (!std::is_sorted(nodes.begin(), nodes.end(), by_name)) {
+      std::sort(nodes.begin(), nodes.end(), by_name);
     }
     cause.nodes.reserve(nodes.size());
     for (const topology::NodeId node : nodes) {

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <ctime>
 #include <filesystem>
 #include <future>
 #include <thread>
@@ -19,6 +20,8 @@
 #include "server/api/item_table.h"
 #include "server/scheduler/replay.h"
 #include "server/service/log.h"
+#include "server/service/metrics.h"
+#include "server/views/overview.h"
 
 namespace tessera::bench {
 namespace {
@@ -243,6 +246,51 @@ void explanations_in_backlog(const Place& place, int nodes) {
          longest, "ms", 0, 200);
 }
 
+/// Does the work of a scrape. The server itself counts a large cluster only every 15 seconds.
+void scrape(server::Service& service, server::SharedSurvey& kept) {
+  server::Survey& survey = kept.up_to_date();
+  service.meters().text(
+      {server::queue_usage_with_kai(service.catalogue().state(false), survey.reasons()),
+       survey.free_room(), false, true, true, {}});
+}
+
+/// Reports the processor time of the whole server. With a backlog, one node is also cordoned.
+void report_joins(const Place& place, int nodes, bool has_backlog) {
+  constexpr int kTimes = 9, kTraysOfRack = 18;
+  std::filesystem::remove_all(place.folder);
+  InProcess rig(place.folder);
+  rig.load(nodes, 0);
+  std::string cordoned = node_text(0);
+  if (has_backlog)
+    rig.send(writes_of(cordoned.insert(1, R"("spec":{"unschedulable":true},)") + job_text(0, 5)));
+  rig.await_snapshot();
+  server::ServerClock clock;
+  server::SharedSurvey survey(rig.service().catalogue(), clock);
+  scrape(rig.service(), survey);
+  const auto join = [&](std::string node) {
+    for (std::size_t at = 0; (at = node.find("gb-r")) != std::string::npos;) node[at] = 'x';
+    const std::clock_t began = std::clock();
+    rig.send(writes_of(node));
+    scrape(rig.service(), survey);
+    return kMilli * static_cast<double>(std::clock() - began) / CLOCKS_PER_SEC;
+  };
+  std::vector<double> in_known_rack, in_new_rack;
+  for (int i = 1; i <= kTimes; ++i) {
+    in_known_rack.push_back(join(node_text(kTraysOfRack * i)));
+    in_new_rack.push_back(join(node_text(nodes + kTraysOfRack * i)));
+  }
+  report("a node joins " + std::to_string(nodes) + " nodes" +
+             (has_backlog ? " beside a backlog" : "") + ", and a scrape follows",
+         quantile(in_known_rack, 0.5), "ms");
+  report("  the first node of a rack", quantile(in_new_rack, 0.5), "ms");
+}
+
+void joins(const Place& place) {
+  for (const bool has_backlog : {false, true}) {
+    for (const int nodes : {kNodes / 10, kNodes}) report_joins(place, nodes, has_backlog);
+  }
+}
+
 void large_nodes(const Place& place) {
   for (const int size : {kNodes / 10, kNodes}) {
     std::filesystem::remove_all(place.folder);
@@ -301,6 +349,7 @@ constexpr Row kRows[] = {
     {"recovery", [](const Place& place) { recovery(place, kNodes, 0); }},
     {"large-nodes", large_nodes},
     {"changes", changes},
+    {"joins", joins},
     {"backlog", [](const Place& place) { explanations_in_backlog(place, kNodes); }},
     {"busy", [](const Place& place) { report_busy_cluster(place.folder, kNodes); }},
     {"busy-tenth", [](const Place& place) { report_busy_cluster(place.folder, kNodes / 10); }},
@@ -315,7 +364,7 @@ int main(int argc, char** argv) {
   if (argc < 3) {
     std::fputs(
         "usage: serve_bench TESSERA FOLDER [throughput replay latency http recovery large-nodes "
-        "changes backlog busy busy-tenth days months]\n",
+        "changes joins backlog busy busy-tenth days months]\n",
         stderr);
     return 2;
   }

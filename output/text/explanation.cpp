@@ -2,6 +2,7 @@
 #include "output/text/explanation.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "actors/explain/tree_evidence.h"
 #include "ingest/annotations/group_annotations.h"
@@ -48,18 +49,29 @@ std::size_t most_blockers(const ExplanationOptions& options) {
   return options.node_names ? SIZE_MAX : kMost;
 }
 
+/// The nodes are sorted by name, except for those that have joined a running engine.
+const topology::NodeRecord* record_of(topology::Symbol name,
+                                      std::span<const topology::NodeRecord> nodes) {
+  std::size_t from = 0;
+  for (std::size_t to = nodes.size(); from < to;) {
+    const std::size_t middle = std::midpoint(from, to);
+    nodes[middle].name.view() < name.view() ? from = middle + 1 : to = middle;
+  }
+  if (from < nodes.size() && nodes[from].name == name) return &nodes[from];
+  const auto joined = std::find_if(nodes.rbegin(), nodes.rend(),
+                                   [name](const auto& each) { return each.name == name; });
+  return joined == nodes.rend() ? nullptr : &*joined;
+}
+
 std::string shown_nodes(const std::vector<topology::Symbol>& nodes, const solver::FlavorView* view,
                         const ExplanationOptions& options) {
   std::vector<std::string> names;
   for (topology::Symbol node : nodes) {
     std::string name = node.str();
     if (view != nullptr && !options.node_names) {
-      const auto at = std::lower_bound(view->nodes().begin(), view->nodes().end(), node,
-                                       [](const topology::NodeRecord& n, topology::Symbol s) {
-                                         return n.name.view() < s.view();
-                                       });
-      if (at != view->nodes().end() && at->name == node) {
-        if (auto host = at->labels.find(topology::hostname_label())) name = host->str();
+      const topology::NodeRecord* record = record_of(node, view->nodes());
+      if (record != nullptr) {
+        if (auto host = record->labels.find(topology::hostname_label())) name = host->str();
       }
     }
     names.push_back(std::move(name));

@@ -57,9 +57,23 @@ class CensusTaker {
     for (std::size_t i = 0; i < census_.hosts.size(); ++i) place_host(i);
     for (CensusLevel& level : census_.levels)
       std::sort(level.domains.begin(), level.domains.end(), is_before);
-    for (std::size_t level = 1; level < census_.levels.size(); ++level) tell_apart(level);
-    for (CensusLevel& level : census_.levels) abbreviate(level);
+    name_domains();
     return count(std::move(census_));
+  }
+
+  Census with_node(Census census, topology::NodeId node) {
+    census_ = std::move(census);
+    const std::vector<topology::LeftOutNode>& left_out = view_.tree().left_out();
+    const auto why = std::partition_point(left_out.begin(), left_out.end(),
+                                          [node](const auto& each) { return each.node < node; });
+    const bool is_of_flavor = why == left_out.end() || why->node != node ||
+                              why->cause != topology::LeftOut::kFlavorLabels;
+    census_.host_of.push_back(is_of_flavor ? census_.hosts.size() : SIZE_MAX);
+    if (is_of_flavor) {
+      clear(census_.hosts.emplace_back(Host{node}));
+      insert_last_host();
+    }
+    return std::move(census_);
   }
 
   Census count(Census census) {
@@ -105,7 +119,9 @@ class CensusTaker {
     for (const Host& host : census_.hosts)
       names[index(host.node)] = node_name(nodes_[index(host.node)], HostNames::kHostnameLabel);
     std::sort(census_.hosts.begin(), census_.hosts.end(), [&](const Host& a, const Host& b) {
-      return std::tie(names[index(a.node)], a.node) < std::tie(names[index(b.node)], b.node);
+      const int order = names[index(a.node)].compare(names[index(b.node)]);
+      return order != 0 ? order < 0
+                        : nodes_[index(a.node)].name.view() < nodes_[index(b.node)].name.view();
     });
     census_.host_of.assign(nodes_.size(), SIZE_MAX);
     for (std::size_t i = 0; i < census_.hosts.size(); ++i)
@@ -155,41 +171,76 @@ class CensusTaker {
       census_.levels.push_back(
           {level_name(census_.topology, static_cast<int>(i)), levels[i].label.str(), {}});
     }
-    flat_ = shown == 0;
     census_.rack_level =
         static_cast<std::size_t>(std::max(0, topology::rack_level(census_.topology)));
-    if (flat_) census_.levels.push_back({"cluster", "", {}});
+    if (shown == 0) census_.levels.push_back({"cluster", "", {}});
     positions_.resize(census_.levels.size());
   }
 
-  /// Counts the host in its domains, down to the first level whose label it lacks.
-  void place_host(std::size_t position) {
-    const Host& host = census_.hosts[position];
-    const NodeRecord& node = nodes_[index(host.node)];
-    if (census_.topology.first_missing(node) >= 0) census_.outside.push_back(position);
-    if (flat_) return count_in(0, {}, position);
+  bool is_flat() const { return census_.levels[0].label.empty(); }
+  const NodeRecord& node_at(std::size_t position) const {
+    return nodes_[index(census_.hosts[position].node)];
+  }
+
+  /// Calls `visit` with the level and the path of each domain of a node, down to the first level
+  /// whose label it lacks.
+  void for_each_domain(const NodeRecord& node, const auto& visit) const {
     std::vector<Symbol> path;
+    if (is_flat()) return visit(0, path);
     for (std::size_t level = 0; level < census_.levels.size(); ++level) {
       const auto value = census_.topology.value(node, level);
       if (!value) return;
       path.push_back(*value);
-      count_in(level, path, position);
+      visit(level, path);
     }
   }
 
-  void count_in(std::size_t level, const std::vector<Symbol>& path, std::size_t position) {
+  /// The levels are not sorted yet.
+  void place_host(std::size_t position) {
+    if (census_.topology.first_missing(node_at(position)) >= 0) census_.outside.push_back(position);
+    for_each_domain(node_at(position), [&](std::size_t level, const std::vector<Symbol>& path) {
+      std::vector<Domain>& domains = census_.levels[level].domains;
+      std::vector<std::string> key;
+      key.reserve(path.size());
+      for (const Symbol value : path) key.push_back(value.str());
+      const auto [at, added] = positions_[level].try_emplace(std::move(key), domains.size());
+      if (added) domains.emplace_back().path = path;
+      domains[at->second].hosts.push_back(position);
+    });
+  }
+
+  /// Returns the domain with that path in a sorted level, or the one before which it belongs.
+  std::vector<Domain>::iterator find_domain(std::size_t level, const std::vector<Symbol>& path) {
+    Domain wanted;
+    wanted.path = path;
     std::vector<Domain>& domains = census_.levels[level].domains;
-    std::vector<std::string> key;
-    for (const Symbol value : path) key.push_back(value.str());
-    const auto [at, added] = positions_[level].try_emplace(std::move(key), domains.size());
-    const Host& host = census_.hosts[position];
-    if (added) {
-      Domain domain;
-      domain.path = path;
-      domain.name = flat_ ? "(all)" : shown_name(level, nodes_[index(host.node)], path.back());
-      domains.push_back(std::move(domain));
-    }
-    domains[at->second].hosts.push_back(position);
+    return std::lower_bound(domains.begin(), domains.end(), wanted, is_before);
+  }
+
+  void insert_last_host() {
+    const std::size_t position = census_.hosts.size() - 1;
+    const auto order = [&](std::size_t each) {
+      return std::pair(node_name(node_at(each), HostNames::kHostnameLabel),
+                       node_at(each).name.view());
+    };
+    const auto insert_into = [&](std::vector<std::size_t>& hosts) {
+      const auto is_earlier = [&](std::size_t each) { return order(each) < order(position); };
+      hosts.insert(std::partition_point(hosts.begin(), hosts.end(), is_earlier), position);
+    };
+    if (census_.topology.first_missing(node_at(position)) >= 0) insert_into(census_.outside);
+    bool changes_names = false;
+    for_each_domain(node_at(position), [&](std::size_t level, const std::vector<Symbol>& path) {
+      std::vector<Domain>& domains = census_.levels[level].domains;
+      auto domain = find_domain(level, path);
+      if (domain == domains.end() || domain->path != path) {
+        domain = domains.emplace(domain);
+        domain->path = path;
+      }
+      const std::string name = domain->hosts.empty() ? "" : own_name(level, *domain);
+      insert_into(domain->hosts);
+      changes_names = changes_names || name != own_name(level, *domain);
+    });
+    if (changes_names) name_domains();
   }
 
   void sum_up(Domain& domain) const {
@@ -205,24 +256,28 @@ class CensusTaker {
     if (host.room > 0) domain.whole += sign;
   }
 
-  /// The host has the labels of all levels.
   void add_to_domains(const Host& host, int sign) {
-    Domain wanted;
-    for (std::size_t level = 0; level < census_.levels.size(); ++level) {
-      if (const auto value = census_.topology.value(nodes_[index(host.node)], level);
-          value && !census_.levels[level].label.empty())
-        wanted.path.push_back(*value);
-      std::vector<Domain>& domains = census_.levels[level].domains;
-      add(host, sign, *std::lower_bound(domains.begin(), domains.end(), wanted, is_before));
-    }
+    for_each_domain(nodes_[index(host.node)], [&](std::size_t level, const auto& path) {
+      add(host, sign, *find_domain(level, path));
+    });
   }
 
-  std::string shown_name(std::size_t level, const NodeRecord& node, Symbol value) const {
+  /// The first host may have a label with the name. Other domains may have the same name.
+  std::string own_name(std::size_t level, const Domain& domain) const {
+    if (is_flat()) return "(all)";
     const std::string& display = census_.topology.levels[level].display;
     if (!display.empty()) {
-      if (auto shown = node.labels.find(Symbol(display))) return shown->str();
+      if (auto shown = node_at(domain.hosts[0]).labels.find(Symbol(display))) return shown->str();
     }
-    return value.empty() ? "(none)" : value.str();
+    return domain.path.back().empty() ? "(none)" : domain.path.back().str();
+  }
+
+  void name_domains() {
+    for (std::size_t level = 0; level < census_.levels.size(); ++level) {
+      for (Domain& domain : census_.levels[level].domains) domain.name = own_name(level, domain);
+      if (level > 0) tell_apart(level);
+      abbreviate(census_.levels[level]);
+    }
   }
 
   static bool is_before(const Domain& a, const Domain& b) {
@@ -277,7 +332,6 @@ class CensusTaker {
   const std::span<const NodeRecord> nodes_;
   const std::shared_ptr<const solver::FilterClass> filter_;
   Census census_;
-  bool flat_ = false;
   std::vector<std::map<std::vector<std::string>, std::size_t>> positions_;  // by level, by path
 };
 
@@ -329,6 +383,28 @@ std::vector<Census> take_census(const core::ClusterView& cluster, const Shape& s
     censuses.back().flavors = flavors;
   }
   return censuses;
+}
+
+void add_host(const core::ClusterView& cluster, const Shape& shape, topology::NodeId node,
+              Census& census) {
+  CensusTaker taker(cluster, shape, census.flavors.front());
+  census = taker.with_node(std::move(census), node);
+}
+
+bool keeps_place(const core::ClusterView& cluster, const Census& census, const NodeRecord& before,
+                 const NodeRecord& after) {
+  const auto keeps = [&](std::string_view label) {
+    return before.labels.find(Symbol(label)) == after.labels.find(Symbol(label));
+  };
+  for (std::size_t level = 0; level < census.topology.levels.size(); ++level) {
+    if (census.topology.value(before, level) != census.topology.value(after, level) ||
+        !keeps(census.topology.levels[level].display))
+      return false;
+  }
+  const auto labels = labels_of(cluster.flavors(), census.flavors.front());
+  return before.hostname() == after.hostname() &&
+         std::all_of(labels.begin(), labels.end(),
+                     [&](const auto& each) { return keeps(each.first); });
 }
 
 void recount(const core::ClusterView& cluster, const Shape& shape, Census& census) {

@@ -61,7 +61,7 @@ struct Census {
   topology::TopologySpec topology;
   std::vector<std::string> flavors;  // that share it
   topology::Symbol device;           // nvidia.com/gpu, or pods where no node has GPUs
-  std::vector<Host> hosts;           // nodes with the flavors' labels, by host name
+  std::vector<Host> hosts;  // nodes with the flavors' labels, by host name but for add_host()
   /// For each node, this has its position in `hosts`, or SIZE_MAX.
   std::vector<std::size_t> host_of;
   /// Coarsest first, host level left out; one level "cluster" where hosts are the only level.
@@ -72,6 +72,13 @@ struct Census {
 
 /// By topology name, then by flavor.
 std::vector<Census> take_census(const core::ClusterView& cluster, const Shape& shape);
+
+/// Adds the next node of the cluster, as a host without room. It goes to the end of Census::hosts.
+void add_host(const core::ClusterView& cluster, const Shape& shape, topology::NodeId node,
+              Census& census);
+/// Returns true if the two records of a node give it the same name and domains in the census.
+bool keeps_place(const core::ClusterView& cluster, const Census& census,
+                 const topology::NodeRecord& before, const topology::NodeRecord& after);
 
 /// Counts again. The cluster has the flavors, nodes and labels with which the census was taken.
 void recount(const core::ClusterView& cluster, const Shape& shape, Census& census);

@@ -89,15 +89,15 @@ void add_room(const Metrics::Gauges& gauges, Registry& registry) {
                                    "Segments of so many free hosts, each in one domain.");
   const auto fragmented = gauges_of(registry, "fragmentation_ratio",
                                     "Share of the free hosts that such segments cannot use.");
-  std::map<Labels, FreeRoom> sums;
+  std::map<std::pair<std::string_view, std::string_view>, FreeRoom> sums;
   for (const FreeRoom& each : gauges.room) {
-    Labels labels{{"topology", each.topology}};
-    if (gauges.per_domain) labels["domain"] = each.domain;
-    FreeRoom& sum = sums[labels];
+    FreeRoom& sum = sums[{each.topology, gauges.per_domain ? each.domain : std::string_view()}];
     sum.slots += each.slots;
     for (std::size_t i = 0; i < sum.segments.size(); ++i) sum.segments[i] += each.segments[i];
   }
-  for (const auto& [labels, sum] : sums) {
+  for (const auto& [place, sum] : sums) {
+    Labels labels{{"topology", std::string(place.first)}};
+    if (gauges.per_domain) labels["domain"] = place.second;
     slots(labels, sum.slots);
     for (std::size_t i = 0; i < sum.segments.size(); ++i) {
       Labels sized = labels;

@@ -96,7 +96,7 @@ std::string effect_text(const core::OfflineScheduler& engine, const core::Replac
 }  // namespace
 
 api::Answer<DrainedNodes> named_nodes(
-    const std::vector<topology::NodeRecord>& nodes, const std::vector<std::string>& objects,
+    const core::LiveInventory& inventory, const std::vector<std::string>& objects,
     const std::function<const std::vector<output::Census>&()>& censuses) {
   DrainedNodes named;
   for (const std::string& object : std::set(objects.begin(), objects.end())) {
@@ -108,11 +108,9 @@ api::Answer<DrainedNodes> named_nodes(
         return tl::unexpected(added.error());
       continue;
     }
-    const auto node = std::partition_point(
-        nodes.begin(), nodes.end(), [&](const auto& each) { return each.name.view() < name; });
-    if (node == nodes.end() || node->name.view() != name)
-      return api::refuse(404, "the server has no node \"" + name + "\"");
-    named.insert(static_cast<std::size_t>(node - nodes.begin()));
+    const std::optional<topology::NodeId> node = inventory.find_node(name);
+    if (!node) return api::refuse(404, "the server has no node \"" + name + "\"");
+    named.insert(index(*node));
   }
   return named;
 }
@@ -125,6 +123,7 @@ std::string drain_preview(const core::LiveInventory& inventory, core::OfflineSch
     names.push_back(engine.inventory().nodes[position].name.view());
     hosts.insert(engine.inventory().nodes[position].hostname());
   }
+  std::sort(names.begin(), names.end());
   std::map<std::string, std::size_t> touched;
   for (const auto& [key, position] : inventory.workloads()) {
     if (pods_on(engine.workload(position).status, hosts) > 0) touched.emplace(key, position);

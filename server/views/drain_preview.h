@@ -17,10 +17,10 @@ namespace tessera::server {
 /// Positions in Inventory::nodes.
 using DrainedNodes = std::set<std::size_t>;
 
-/// Resolves objects of the forms NODE and LEVEL/DOMAIN among nodes that are sorted by name. The
-/// error is 404 for an unknown name, and 409 for a name that several domains have.
+/// Resolves objects of the forms NODE and LEVEL/DOMAIN. The error is 404 for an unknown name, and
+/// 409 for a name that several domains have.
 api::Answer<DrainedNodes> named_nodes(
-    const std::vector<topology::NodeRecord>& nodes, const std::vector<std::string>& objects,
+    const core::LiveInventory& inventory, const std::vector<std::string>& objects,
     const std::function<const std::vector<output::Census>&()>& censuses);
 
 /// Returns `kind: DrainPreview`. With `evict`, the engine replaces the pods on those nodes, so it

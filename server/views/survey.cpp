@@ -202,7 +202,8 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
   core::InventoryChanges records;
   for (const auto& [name, node] : changes.nodes) {
     if (!node) return false;
-    planned_->censuses.note(*node);
+    if (const auto known = planned_->inventory->find_node(name.view()))
+      planned_->censuses.note(*known, *node);
     records.nodes.push_back(*node);
   }
   for (const auto& [key, gang] : changes.gangs) {
@@ -310,7 +311,7 @@ std::vector<FreeRoom> Survey::free_room() {
 api::Answer<std::string> Survey::preview_drain(const DrainQuestion& question) {
   Planned& own = *planned_;
   return named_nodes(
-             own.engine.inventory().nodes,
+             *own.inventory,
              question.objects, [&]() -> const auto& { return own.counted_censuses(); })
       .map([&](const DrainedNodes& nodes) {
         return drain_preview(*own.inventory, own.engine, nodes, question.evict);

@@ -42,6 +42,7 @@ bool update_node(NodeId node, DomainTree& tree, std::span<FlavorView* const> vie
   // All views of a tree have its slots.
   const FlavorView& view = *views.front();
   const NodeRecord& record = view.nodes()[index(node)];
+  tree.update_left_out(node, record);
   const std::optional<LeafId> from = slot_of(node, view, capacity.cells());
   std::vector<Symbol> path;
   const bool inside = tree.path_of(record, path);

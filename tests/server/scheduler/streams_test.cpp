@@ -190,8 +190,15 @@ void change_node(Served& served, std::mt19937& random) {
       R"({"status":{"allocatable":{"nvidia.com/gpu":8}}})",
       R"({"status":{"allocatable":{"nvidia.com/gpu":0}}})",
       R"({"status":{"allocatable":{"example.com/fpga":1}}})",
-      R"({"metadata":{"labels":{"nvidia.com/gpu.clique":"r0"}}})"};
-  const std::string node = node_yaml(static_cast<int>(random() % 32));
+      R"({"metadata":{"labels":{"nvidia.com/gpu.clique":"r0"}}})",
+      R"({"metadata":{"labels":{"nvidia.com/gpu.clique":null}}})",
+      R"({"metadata":{"labels":{"os":"other"}}})",
+      R"({"metadata":{"labels":{"os":"linux"}}})"};
+  // Most nodes with the higher numbers are new, and some of them begin a rack.
+  const bool may_join = random() % 3 == 0;
+  const std::string node = node_yaml(static_cast<int>(random() % 32) + (may_join ? 100 : 0));
+  if (may_join) served.write(node);
+  if (may_join && random() % 2 == 0) return;
   served.write(
       node, {.verb = api::Write::Verb::kPatch, .patch = kPatches.at(random() % kPatches.size())});
 }
@@ -287,12 +294,15 @@ TEST(Streams, AreDecidedAlikeInAReplayButNotByAnotherProfile) {
 }
 
 TEST(Streams, AreExplainedAlikeByASurveyThatFollowsThem) {
-  int followed = 0, with_nodes = 0;
-  for (unsigned seed = 1; seed <= soaked(30U, 4U) && !HasFailure(); ++seed) {
+  int followed = 0, with_nodes = 0, with_new_nodes = 0;
+  const unsigned first = number_from("TESSERA_FIRST_STREAM", 1),
+                 end = first + number_from("TESSERA_STREAMS", soaked(30U, 4U));
+  for (unsigned seed = first; seed < end && !HasFailure(); ++seed) {
     Served served;
     std::mt19937 random(seed);
     std::unique_ptr<server::Survey> kept;
     for (int step = 0; step < 400 && !HasFailure(); ++step) {
+      const std::size_t nodes = served.catalogue->mark().nodes;
       change_something(served, random);
       if (step < 150) continue;
       if (random() % 4 == 0) change_node(served, random);
@@ -304,6 +314,7 @@ TEST(Streams, AreExplainedAlikeByASurveyThatFollowsThem) {
       }
       ++followed;
       with_nodes += changes->nodes.empty() ? 0 : 1;
+      with_new_nodes += served.catalogue->mark().nodes > nodes ? 1 : 0;
       // This one plans all waiting gangs together.
       server::Survey fresh(served.catalogue->state(true), served.now);
       fresh.summarize({});
@@ -313,6 +324,7 @@ TEST(Streams, AreExplainedAlikeByASurveyThatFollowsThem) {
   }
   EXPECT_GT(followed, 100);
   EXPECT_GT(with_nodes, 50);
+  EXPECT_GT(with_new_nodes, 10);
 }
 
 TEST(Streams, EndWhereAFreshLoadStands) { run_streams(false, soaked(100U, 3U)); }
