@@ -123,6 +123,7 @@ std::vector<Symbol> Capacity::open_locks(std::span<const Symbol> locks) {
   // An index may hold counts of a lock that had this row before. Without the record it counts anew.
   log_base_ = version() + 1;
   log_.clear();
+  empty_version_ = version();
   return opened;
 }
 
@@ -192,6 +193,7 @@ void Capacity::change_node(NodeId node, const Amounts& amounts, std::int64_t tim
   for (const CellId cell : cells_->cells_of_node(node)) {
     change_cell(cell, rows, times, Scope::kBothBases);
   }
+  empty_version_ = version();
 }
 
 void Capacity::change(CellId cell, const RowAmounts& per_pod, std::int64_t times, Scope scope) {
@@ -199,6 +201,7 @@ void Capacity::change(CellId cell, const RowAmounts& per_pod, std::int64_t times
   for (const CellId observer : cells_->observers(cell)) {
     change_cell(observer, per_pod, times, scope);
   }
+  if (scope == Scope::kBothBases) empty_version_ = version();
 }
 
 void Capacity::change_cell(CellId cell, const RowAmounts& per_pod, std::int64_t times,

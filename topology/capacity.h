@@ -104,6 +104,10 @@ class Capacity {
 
   /// Changes are numbered in the order of the calls, one for each cell that a call touched.
   std::uint64_t version() const { return log_base_ + log_.size(); }
+  /// The amounts of that basis are the same as at this version, and at all later ones.
+  std::uint64_t last_change(Basis basis) const {
+    return basis == Basis::kFree ? version() : empty_version_;
+  }
   /// The cells that changed since `version`, oldest change first; a cell that changed twice is
   /// there twice. Nothing if the record does not reach back that far.
   std::optional<std::span<const CellId>> changed_since(std::uint64_t version) const;
@@ -133,6 +137,7 @@ class Capacity {
   std::vector<std::int64_t> largest_bounded_;  // by row: no bounded cell has had more
   std::uint64_t log_base_ = 0;                 // version of the oldest change on record
   std::vector<CellId> log_;
+  std::uint64_t empty_version_ = 0;
 };
 
 }  // namespace tessera::topology

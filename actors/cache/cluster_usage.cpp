@@ -469,11 +469,11 @@ bool ClusterUsage::room_for(const Workload& workload, std::span<const PodSetDeci
     const Held::Pods& part = wanted.pods[assumed];
     fits = capacity_.fits(part.cell, rows[part.pod_set], part.pods);
     if (!fits) break;
-    capacity_.assume(part.cell, rows[part.pod_set], part.pods);
+    capacity_.book(part.cell, rows[part.pod_set], part.pods);
   }
   for (std::size_t i = 0; i < assumed; ++i) {
     const Held::Pods& part = wanted.pods[i];
-    capacity_.forget(part.cell, rows[part.pod_set], part.pods);
+    capacity_.release(part.cell, rows[part.pod_set], part.pods);
   }
   close_claimed(own, capacity_, 1);
   return fits;

@@ -98,7 +98,9 @@ const Touched& Index::changes_for(const Key& key, const Capacity& capacity) {
 
 void Index::catch_up(Key& key, const Capacity& capacity) {
   if (key.counts->version() == capacity.version()) return;
-  if (changes_for(key, capacity).too_many) {
+  if (capacity.last_change(key.counts->basis()) <= key.counts->version()) {
+    own(key).skip_to(capacity.version());
+  } else if (changes_for(key, capacity).too_many) {
     own(key).count_anew(capacity, workers_.get());
   } else {
     own(key).catch_up(capacity, touched_);

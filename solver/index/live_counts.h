@@ -30,11 +30,14 @@ class LiveCounts {
   const FlavorView& view() const { return *request_.view; }
   /// The version of the capacity that the counts belong to.
   std::uint64_t version() const { return version_; }
+  topology::Basis basis() const { return basis_; }
   bool in_32_bits() const { return narrow_; }
 
   /// Takes over the changes since version(). `touched` belongs to the same view and version, and is
   /// not `too_many`.
   void catch_up(const topology::Capacity& capacity, Touched& touched);
+  /// Takes a later version, at which the amounts of its basis are still the same.
+  void skip_to(std::uint64_t version) { version_ = version; }
   /// Counts all leaves again. `workers` null: in the calling thread.
   void count_anew(const topology::Capacity& capacity, Workers* workers);
   /// Prefetches what leaves_changed() will touch.

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <random>
+
 #include "tests/support/live_world.h"
 
 namespace tessera::test {
@@ -42,12 +44,13 @@ ResolvedRequest in_slices(const LiveWorld& world, std::int64_t size) {
 }
 
 void expect_plain_numbers(const LiveWorld& world, Index& index, const Capacity& capacity,
-                          const CountRequest& wanted, const ResolvedRequest& levels) {
+                          const CountRequest& wanted, const ResolvedRequest& levels,
+                          Basis basis = Basis::kFree) {
   solver::Exclusions exclusions;
-  const solver::CountRows rows = solver::count(wanted, levels, capacity, Basis::kFree, exclusions);
+  const solver::CountRows rows = solver::count(wanted, levels, capacity, basis, exclusions);
   const topology::DomainTree& tree = world.view().tree();
   const solver::CountTable plain(tree, levels, rows.leaves, rows.inner, nullptr);
-  const Index::Found found = index.counts(wanted, levels, capacity, Basis::kFree);
+  const Index::Found found = index.counts(wanted, levels, capacity, basis);
   for (std::uint32_t d = 0; d < tree.domain_count(); ++d) {
     ASSERT_EQ(found.table.at(DomainId{d}), plain.at(DomainId{d})) << tree.path_text(DomainId{d});
   }
@@ -89,6 +92,29 @@ TEST(Index, SlicesOfOneRequestShareItsLeavesAndCountAsKeys) {
     world.index().begin_decision();
     expect_plain_numbers(world, world.index(), world.capacity(), wanted, in_slices(world, size));
     EXPECT_LE(world.index().live_keys(), 2U);
+  }
+}
+
+TEST(Index, CountsWithoutWorkloadsFollowEveryOtherChange) {
+  LiveWorld world(with(2), 1);
+  Capacity capacity = world.capacity();
+  const Amounts gpu{{Symbol("gpu"), 1}};
+  std::mt19937 random(1);  // NOLINT(cert-msc51-cpp): the test must be repeatable
+  for (int step = 0; step < 300 && !HasFailure(); ++step) {
+    const topology::CellId cell = world.view().cells()[random() % world.view().cells().size()];
+    const auto nodes = capacity.cells().nodes(cell);
+    if (nodes.empty() || topology::index(nodes[0]) >= world.view().nodes().size()) continue;
+    const std::uint64_t before = capacity.last_change(Basis::kEmpty);
+    const auto what = random() % 6;
+    if (what < 2) what == 0 ? capacity.book(cell, gpu) : capacity.release(cell, gpu);
+    if (what == 2) capacity.assume(cell, gpu);
+    if (what == 3) capacity.forget(cell, gpu);
+    if (what == 4) capacity.add_pod(nodes[0], gpu);
+    if (what == 5) capacity.remove_pod(nodes[0], gpu);
+    EXPECT_EQ(capacity.last_change(Basis::kEmpty) == before, what < 2);
+    if (random() % 2 == 0)
+      expect_plain_numbers(world, world.index(), capacity, request(world, gpu), anywhere(world),
+                           Basis::kEmpty);
   }
 }
 
