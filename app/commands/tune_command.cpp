@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // tune: searches profiles by simulation, alone or as one shard of many.
+#include <algorithm>
 #include <cstdlib>
 
 #include "app/commands.h"
@@ -136,6 +137,12 @@ Session open_tuning(const TuneFlags& flags, RacePlan& plan, Messages& messages, 
       });
 }
 
+bool may_preempt(const core::Inventory& cluster) {
+  return !cluster.kai_queues.empty() ||
+         std::any_of(cluster.cluster_queues.begin(), cluster.cluster_queues.end(),
+                     [](const auto& queue) { return queue.preemption.any(); });
+}
+
 void tell_unmeasured(const RaceResult& result, Messages& messages) {
   if (result.never_start > 0)
     messages.warning(
@@ -161,6 +168,7 @@ int tune(const TuneFlags& flags) {
   check_outputs({{"--out", out}, {"--report", report_file}}, inputs, session);
   for (const std::string& file : {out, report_file}) require_writable(file);
   tell_samples(session, make_start(in_one_thread(session, plan.baseline)), flags.output, messages);
+  plan.may_preempt = may_preempt(session.input->inventory);
 
   ResultFiles files(flags.results, session, plan.samples);
   RaceRecord record{files.trace_hash(), command_text(), TESSERA_VERSION, flags.samples.seed};

@@ -96,9 +96,10 @@ class Race {
     }
   }
 
-  /// A candidate that equals the baseline shares its simulations.
   const config::Profile* owner(const config::Profile* profile) const {
-    return config::differences(*profile, plan_.baseline).empty() ? &plan_.baseline : profile;
+    const auto [known, is_new] = owners_.try_emplace(profile);
+    if (is_new) known->second = plan_.first_alike(*profile);
+    return known->second;
   }
 
   /// Also the baseline.
@@ -142,14 +143,24 @@ class Race {
   RaceResult result_;
   std::vector<Standing>& field_ = result_.candidates;
   std::map<std::pair<const config::Profile*, std::size_t>, Figures> known_;
+  mutable std::map<const config::Profile*, const config::Profile*> owners_;
 };
 
 }  // namespace
 
+const config::Profile* RacePlan::first_alike(const config::Profile& profile) const {
+  const auto is_alike = [&](config::Profile other) {
+    if (!may_preempt && profile.protected_gpus == 0) other.max_patience = profile.max_patience;
+    return config::differences(other, profile).empty();
+  };
+  if (is_alike(baseline)) return &baseline;
+  return may_preempt ? &profile : &*std::find_if(candidates.begin(), candidates.end(), is_alike);
+}
+
 std::vector<Cell> all_cells(const RacePlan& plan) {
   std::vector<const config::Profile*> profiles{&plan.baseline};
   for (const config::Profile& each : plan.candidates) {
-    if (!config::differences(each, plan.baseline).empty()) profiles.push_back(&each);
+    if (plan.first_alike(each) == &each) profiles.push_back(&each);
   }
   std::vector<Cell> cells;
   for (const config::Profile* profile : profiles) {

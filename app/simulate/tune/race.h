@@ -21,8 +21,12 @@ struct RacePlan {
   std::vector<config::Profile> candidates = {};  // all different
   Objective objective = {};
   std::size_t samples = 12, held_back = 6;
+  bool may_preempt = true;  // Without preemption, patience has no effect.
 
   std::size_t training() const { return samples - held_back; }
+  /// Returns the first profile that must decide as this candidate does. The two share their
+  /// simulations.
+  const config::Profile* first_alike(const config::Profile& profile) const;
 };
 
 /// One simulation.

@@ -91,6 +91,18 @@ TEST(Race, OnlyTheWinnerAndTheBaselineSeeHeldBackSamples) {
   EXPECT_EQ(made.simulated.size(), 12u + 12u + 3u + 3u);  // the two losers drop out after three
 }
 
+TEST(Race, PatienceIsSimulatedOnlyIfAQueueMayPreempt) {
+  RacePlan plan{{}, std::vector<config::Profile>(4)};
+  plan.candidates[0].max_patience = plan.candidates[2].max_patience = 1;
+  plan.candidates[1].backfill = plan.candidates[2].backfill = true;
+  plan.candidates[3].protected_gpus = 8;
+  EXPECT_EQ(all_cells(plan).size(), 5 * plan.samples);
+  plan.may_preempt = false;
+  EXPECT_EQ(all_cells(plan).size(), 3 * plan.samples);
+  EXPECT_EQ(plan.first_alike(plan.candidates[0]), &plan.baseline);
+  EXPECT_EQ(plan.first_alike(plan.candidates[2]), &plan.candidates[1]);
+}
+
 TEST(Race, AGainOnlyOnTheTrainingSamplesIsNotRecommended) {
   MadeUpRace made(2);
   const RaceResult result = made.run([](std::int64_t number, std::size_t sample) {
