@@ -77,12 +77,14 @@ void decide(benchmark::State& state, World& world, std::size_t order, const Orde
 }
 
 /// Times decisions with an index that is empty each time, so that all nodes are counted.
-void decide_cold(benchmark::State& state, World& world, std::size_t order, const Order& what) {
+void decide_cold(benchmark::State& state, World& world, std::size_t order, const Order& what,
+                 int threads = 1) {
   world.end_any(order);
+  const solver::Index unused({.max_keys = 32, .max_age_cycles = 10'000, .threads = threads});
   std::int64_t placed = 0;
   Timings timings(state);
   for (auto _ : state) {
-    solver::Index empty({.max_keys = 32, .max_age_cycles = 10'000, .threads = 1});
+    solver::Index empty = unused;  // The copies share their threads.
     std::optional<solver::Booking> booking;
     timings.time([&] { booking = world.decide(what, &empty); });
     if (!booking) continue;
@@ -218,6 +220,14 @@ void add_placement_rows(std::uint32_t nodes) {
   add_decisions("BM_SlicedBlock", spec, kSlicedBlock);
   add_decisions("BM_OneRack", spec, kOneRack);
   add_refusals(spec);
+  for (const int threads : {1, 2}) {
+    if (nodes < 100'000) break;
+    add_row("BM_SlicedBlock", nodes, threads == 1 ? "cold, 1 thread" : "cold, 2 threads",
+            kBalancedTimings, [=](benchmark::State& state) {
+              World& world = World::shared(spec);
+              decide_cold(state, world, kSlicedBlock, world.orders()[kSlicedBlock], threads);
+            });
+  }
   if (nodes == 10'000 || nodes == 100'000) {
     add_plain("BM_SlicedBlock", spec, kSlicedBlock);
     add_plain("BM_OneRack", spec, kOneRack);
