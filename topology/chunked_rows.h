@@ -19,16 +19,21 @@ namespace tessera::topology {
 
 inline constexpr std::uint32_t kChunkCells = 4096;
 
+/// With kUnset, the owner must write every cell before anything reads it.
+enum class NewCells : std::uint8_t { kZero, kUnset };
+
 template <class T>
 class ChunkedRows {
  public:
   ChunkedRows() = default;
-  ChunkedRows(std::uint32_t rows, std::uint32_t cells) : rows_(rows), cells_(cells) {
+  ChunkedRows(std::uint32_t rows, std::uint32_t cells, NewCells start = NewCells::kZero)
+      : rows_(rows), cells_(cells) {
     const std::uint32_t chunks = (cells + kChunkCells - 1) / kChunkCells;
     for (std::uint32_t c = 0; c < chunks; ++c) {
       slots_.emplace_back(new T[chunk_size()]);
+      const std::uint32_t unset = start == NewCells::kUnset ? width(c) : 0;
       for (std::uint32_t row = 0; row < rows; ++row) {
-        std::fill_n(slots_.back().chunk.get() + offset(row), used(c), T{});
+        std::fill_n(slots_.back().chunk.get() + offset(row) + unset, used(c) - unset, T{});
       }
     }
   }

@@ -251,7 +251,11 @@ void scrape(server::Service& service, server::SharedSurvey& kept) {
   server::Survey& survey = kept.up_to_date();
   service.meters().text(
       {server::queue_usage_with_kai(service.catalogue().state(false), survey.reasons()),
-       survey.free_room(), false, true, true, {}});
+       survey.free_room(),
+       false,
+       true,
+       true,
+       {}});
 }
 
 /// Reports the processor time of the whole server. With a backlog, one node is also cordoned.

@@ -33,7 +33,9 @@ struct LeafRows {
   enum Row : std::uint32_t { kCode, kPodsWithLeader, kLeaders };
 
   LeafRows() = default;
-  LeafRows(std::uint32_t leaves, bool with_leader) : rows(with_leader ? 3 : 1, leaves) {}
+  /// The rows are unset, so that the threads that count are also the first to touch their memory.
+  LeafRows(std::uint32_t leaves, bool with_leader)
+      : rows(with_leader ? 3 : 1, leaves, topology::NewCells::kUnset) {}
 
   bool with_leader() const { return rows.rows() > 1; }
 
