@@ -31,7 +31,7 @@ std::vector<Explained> described_by_hand() {
       {"threads", "No decision depends on these numbers."},
       {"threads.solver", "Threads of the solver. 0: by the number of cores.", "default 0"},
       {"threads.actors",
-       "Threads of the actors. 0: by the number of cores, and `simulate` uses no actors.",
+       "Helper threads of the actors. 0: by the number of cores, and `simulate` uses no actors.",
        "default 0"},
       {"shards", "How capacity is divided among actors."},
       {"shards.level", "A level of the primary topology. Empty: the engine chooses."},
