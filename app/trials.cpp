@@ -53,9 +53,11 @@ std::vector<core::Outage> outages_of(const Session& session,
 
 class TrialWatch : public core::SimulationObserver {
  public:
-  TrialWatch(const core::ClusterView& cluster, const std::vector<core::Arrival>& trace,
-             const TrialOptions& options)
+  TrialWatch(const core::ClusterView& cluster, const core::EngineStart& start,
+             const std::vector<core::Arrival>& trace, const TrialOptions& options)
       : cluster_(cluster),
+        start_(start),
+        trace_(trace),
         options_(options),
         listener_(options.listener != nullptr ? *options.listener : deaf_) {
     if (!options.keeps_moments || trace.empty()) return;
@@ -95,6 +97,18 @@ class TrialWatch : public core::SimulationObserver {
     return !Interruption::came();
   }
 
+  std::set<std::size_t> hopeless(std::span<const std::size_t> waiting) override {
+    if (waiting.empty() || Interruption::came()) return {};
+    std::vector<std::shared_ptr<const core::Workload>> workloads;
+    for (const std::size_t position : waiting) workloads.push_back(trace_[position].workload);
+    const std::vector<core::Outlook> outlooks = core::outlooks(start_, workloads);
+    std::set<std::size_t> found;
+    for (std::size_t i = 0; i < waiting.size(); ++i) {
+      if (outlooks[i].outcome != core::Outcome::kWaits) found.insert(waiting[i]);
+    }
+    return found;
+  }
+
   /// Takes the moments that are due. The cluster does not change until `next`.
   void look_before(std::int64_t next) {
     std::optional<Room> room;
@@ -111,6 +125,8 @@ class TrialWatch : public core::SimulationObserver {
 
  private:
   const core::ClusterView& cluster_;
+  const core::EngineStart& start_;
+  const std::vector<core::Arrival>& trace_;
   const TrialOptions& options_;
   core::SimulationObserver deaf_;
   core::SimulationObserver& listener_;
@@ -154,7 +170,7 @@ Trial run_trial(const Session& session, const core::EngineStart& start,
       output::summarize_nodes(cluster, output::HostNames::kHostnameLabel);
   const core::ClusterGpus gpus{nodes.gpus, nodes.gpus_in_use};
   const std::vector<core::Arrival> gangs = arrivals(session, trace);
-  TrialWatch watch(cluster, gangs, options);
+  TrialWatch watch(cluster, start, gangs, options);
   if (options.hashes) watch.hash.emplace(session.settings.solver_threads != 1);
   Trial trial;
   SimulationReport& report = trial.report;

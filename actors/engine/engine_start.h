@@ -27,8 +27,8 @@ struct Outlook {
   Reason reason = Reason::kNone;
 };
 
-/// The outlook of each of the workloads. Called only while no engine has the planner. Leaves the
-/// planner as it is.
+/// The outlook of each of the workloads. Called only while no engine is using the planner. Leaves
+/// the planner as it is.
 std::vector<Outlook> outlooks(const EngineStart& start,
                               std::span<const std::shared_ptr<const Workload>> workloads);
 

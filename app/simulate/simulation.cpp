@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "app/simulate/eviction_ring.h"
+#include "app/simulate/idle_log.h"
 #include "app/simulate/simulated_job.h"
 #include "model/broken_invariant.h"
 #include "model/grown.h"
@@ -143,7 +144,7 @@ class Simulation {
   /// Each entry has a time, and the change of the GPUs that the gangs of the trace hold.
   std::vector<std::pair<std::int64_t, std::int64_t>> changes_;
   std::int64_t held_ = 0, state_change_ = 0;  // The second is for the workloads of the state.
-  std::multiset<std::int64_t> queued_gpus_;
+  IdleLog idle_;
   EvictionRing ring_;
   std::int64_t next_outside_ring_ = kNever;  // the time of the event that a ring waits for
   std::int64_t now_ = INT64_MIN;
@@ -205,7 +206,7 @@ std::vector<Input> Simulation::inputs() {
     if (arrival.run == kNever)
       permanent = &(result_.permanent[arrived_] = {arrival.workload, arrival.at});
     gangs_.push_back({{arrival, result_, permanent}});
-    queued_gpus_.insert(arrival.workload->total_gpus());
+    idle_.arrive(arrival.workload->total_gpus());
     ring_.note_progress();
   }
   return inputs;
@@ -286,7 +287,7 @@ void Simulation::learn(const Submitted& submitted) {
 
 void Simulation::admit(const Admitted& admitted) {
   ++result_.decisions;
-  if (!admitted.grows) queued_gpus_.extract(admitted.workload->total_gpus());
+  if (!admitted.grows) idle_.admit(admitted.workload->total_gpus());
   const std::optional<std::size_t> at = position(admitted.gang);
   if (at && !admitted.grows) {
     gangs_[*at].start = now_;
@@ -323,7 +324,7 @@ void Simulation::release(GangId id, const Workload& workload, std::int64_t gpus)
   resize(id, -gpus);
   forget_loss(id);
   const std::optional<std::size_t> at = position(id);
-  if (!at || !gangs_[*at].end) queued_gpus_.insert(workload.total_gpus());
+  if (!at || !gangs_[*at].end) idle_.requeue(workload.total_gpus());
   if (!at) return;
   gangs_[*at].admission = nullptr;
   gangs_[*at].is_leaving = false;
@@ -519,13 +520,9 @@ void Simulation::book_cluster(const ClusterGpus& cluster, std::int64_t until) {
               trace_[at].workload->gang.pod_sets[p].request.get(topology::gpu_resource());
   }
   down = std::clamp<std::int64_t>(down, 0, unheld);
-  const GpuAccount::Part idle = queued_gpus_.empty() ? GpuAccount::kIdleNoDemand
-                                : *queued_gpus_.begin() <= unheld - down
-                                    ? GpuAccount::kIdleFragmented
-                                    : GpuAccount::kIdleTooFew;
   result_.account.book(GpuAccount::kUseful, now_, until, of_state);
   result_.account.book(GpuAccount::kDown, now_, until, down);
-  result_.account.book(idle, now_, until, unheld - down);
+  idle_.note_idle(now_, until, unheld - down);
 }
 
 SimulationResult Simulation::run(const ClusterGpus& cluster) {
@@ -597,6 +594,8 @@ void Simulation::sum_up(const ClusterGpus& cluster) {
   }
   result_.node_failures = outages_.failures();
   result_.counters = driver_.counters();
+  idle_.book(observer_ != nullptr ? observer_->hopeless(result_.waiting) : std::set<std::size_t>(),
+             result_.account);
 }
 
 }  // namespace

@@ -9,6 +9,8 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -47,6 +49,8 @@ class SimulationObserver {
   /// Before each instant, while the engine stands still. `done` is the share of arrivals and ends
   /// that have happened. False stops the simulation.
   virtual bool goes_on(std::int64_t /*next*/, double /*done*/) { return true; }
+  /// Is asked at the end which of these positions in the trace have a gang that could never start.
+  virtual std::set<std::size_t> hopeless(std::span<const std::size_t> /*waiting*/) { return {}; }
 };
 
 /// `trace` is sorted by time; gangs of one instant arrive in the order of the trace. `observer` may
