@@ -16,8 +16,10 @@
 #include "app/stream_check.h"
 #include "config/profile_rules.h"
 #include "config/schema.h"
-#include "ingest/link/batch.h"
+#include "ingest/fields/alike_messages.h"
+#include "ingest/fields/shown_names.h"
 #include "ingest/load/find_workload.h"
+#include "ingest/objects/not_honoured.h"
 #include "ingest/reader/load_settings.h"
 #include "output/text/names.h"
 #include "output/text/node_summary.h"
@@ -100,14 +102,6 @@ void read_paths(const InputFlags& flags, ingest::Loader& loader) {
   for (const std::string& path : flags.cluster) loader.read_path(path, ingest::Role::kState);
   for (const std::string& path : flags.request) loader.read_path(path, ingest::Role::kRequest);
   for (const std::string& path : flags.trace) loader.read_trace(path);
-}
-
-std::string phrases_of(const core::Workload& workload) {
-  std::string phrases;
-  for (const std::string& phrase : workload.not_honoured) {
-    phrases += (phrases.empty() ? "" : ", ") + phrase;
-  }
-  return phrases;
 }
 
 /// Warns if workloads ask for GPUs and no node has any: usually the device plugin does not run.
@@ -309,11 +303,11 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
     read_paths(input, loader);
     std::vector<ingest::Loaded> all = loader.finish_all();
     session.input = std::make_shared<ingest::Loaded>(std::move(all[0]));
-    if (input.reads_kubernetes()) live::add_implicit_cohorts(session.input->inventory);
     for (std::size_t i = 0; i < further.size(); ++i)
       session.other_readings.emplace_back(further[i].profile_for(),
                                           std::make_shared<ingest::Loaded>(std::move(all[i + 1])));
   }
+  session.is_of_files = !dump && !input.reads_kubernetes();
   if (dump) session.continue_from(dump->use);
   session.read_nanoseconds = steady_nanoseconds() - start;
   for (const Error& error : session.input->errors) {
@@ -334,23 +328,43 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
 // others.
 void tell_not_honoured(const ingest::Loaded& input, const std::vector<std::size_t>& list,
                        Messages& messages) {
-  const std::string words = ": not honoured by this version: ";
+  std::vector<Error> warnings;
   for (const std::size_t i : list) {
     const core::Workload& workload = input.inventory.workloads[i];
-    const std::string phrases = phrases_of(workload);
-    if (!phrases.empty()) messages.warning(ingest::full_name(workload) + words + phrases);
+    if (workload.not_honoured.empty()) continue;
+    warnings.push_back({ErrorCode::kInvalidInput,
+                        ingest::not_honoured_text(workload.not_honoured),
+                        {"", 0, 0, ingest::full_name(workload), ""}});
   }
   std::map<std::string, std::pair<const core::Workload*, std::int64_t>> in_trace;
   for (const ingest::TraceEntry& entry : input.trace) {
-    const std::string phrases = phrases_of(*entry.workload);
-    if (!phrases.empty())
-      ++in_trace.try_emplace(phrases, entry.workload.get(), 0).first->second.second;
+    if (entry.workload->not_honoured.empty()) continue;
+    const std::string text = ingest::not_honoured_text(entry.workload->not_honoured);
+    ++in_trace.try_emplace(text, entry.workload.get(), 0).first->second.second;
   }
-  for (const auto& [phrases, found] : in_trace) {
+  for (const auto& [text, found] : in_trace) {
     const auto& [first, count] = found;
     const std::string others = count == 1 ? "" : " and " + std::to_string(count - 1) + " more";
-    messages.warning(ingest::full_name(*first) + others + words + phrases);
+    warnings.push_back(
+        {ErrorCode::kInvalidInput, text, {"", 0, 0, ingest::full_name(*first) + others, ""}});
   }
+  tell_warnings(warnings, messages);
+}
+
+void tell_warnings(std::span<const Error> warnings, Messages& messages) {
+  for (const Error& each : ingest::first_of_each_kind(warnings, ingest::kMostAlike))
+    messages.warning(each.text());
+}
+
+void tell_missing_cohorts(const Session& session, std::span<const core::Decision> decisions,
+                          Messages& messages) {
+  if (!session.is_of_files) return;
+  std::set<std::string> names;
+  for (const core::Decision& each : decisions) names.insert(each.missing_cohort);
+  names.erase("");
+  if (!names.empty())
+    messages.note("no Cohort object in the input describes " + ingest::shown_names(names) +
+                  ": such a cohort has only the quota of its queues");
 }
 
 std::vector<bool> chosen_workloads(const Session& session, const std::string& namespace_name,
@@ -420,14 +434,14 @@ void tell_accounting(const Session& session, const core::ClusterView& cluster,
                         counted(accounting.admitted_workloads, "admitted workload; ",
                                 "admitted workloads; ") +
                         asked + topologies);
-  for (const Error& fault : session.input->name_faults) messages.warning(fault.text());
-  for (const Error& warning : session.input->warnings) messages.warning(warning.text());
+  tell_warnings(session.input->name_faults, messages);
+  tell_warnings(session.input->warnings, messages);
   tell_pods(*session.input, accounting, messages);
   tell_missing_gpus(*session.input, planned, messages);
   tell_not_honoured(*session.input, planned, messages);
   for (const std::string& warning : accounting.queue_warnings) messages.warning(warning);
   for (const std::string& warning :
-       core::sharing_warnings(session.input->inventory, session.settings.fair_use))
+       core::sharing_warnings(session.input->inventory, session.settings.fair_use, session.profile))
     messages.warning(warning);
   if (const std::string warning =
           core::displacement_warning(session.input->inventory, session.profile.protected_gpus);

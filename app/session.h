@@ -32,6 +32,7 @@ struct Session {
 
   std::shared_ptr<const core::UseLedger> past_use;
   bool repairs_as_cluster = false;  // A simulation has `--repair Cluster`.
+  bool is_of_files = true;          // Unlike a server or a cluster, files may lack objects.
 
   /// Takes over the ledger and the holders of a scheduler.
   void continue_from(const core::UseRecord& use);
@@ -79,6 +80,12 @@ void tell_broken(const Session& session, Messages& messages);
 /// Warns for each workload of requests that are not honoured.
 void tell_not_honoured(const ingest::Loaded& input, const std::vector<std::size_t>& list,
                        Messages& messages);
+
+/// Prints the warnings, but no more than a hundred of one kind.
+void tell_warnings(std::span<const Error> warnings, Messages& messages);
+/// Notes the cohorts without an object whose own quota could have changed these decisions.
+void tell_missing_cohorts(const Session& session, std::span<const core::Decision> decisions,
+                          Messages& messages);
 
 /// The exit code of the run, after its messages.
 int finish(const RunFlags& run, const Messages& messages, ExitCode& exit, bool exit_zero = false);

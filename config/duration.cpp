@@ -14,6 +14,8 @@ struct Unit {
 constexpr std::int64_t kMilli = 1'000'000, kSecond = 1'000 * kMilli;
 constexpr Unit kUnits[] = {
     {"h", 3'600 * kSecond}, {"m", 60 * kSecond}, {"s", kSecond}, {"ms", kMilli}};
+/// Go has no such unit, so it is read but never written.
+constexpr Unit kDay{"d", 24 * kUnits[0].nanoseconds};
 constexpr std::int64_t kMost = std::int64_t{36'525} * 24 * 3'600 * kSecond;
 
 }  // namespace
@@ -27,7 +29,7 @@ std::optional<std::int64_t> parse_duration(std::string_view text) {
     if (fault != std::errc() || text.front() == '-') return std::nullopt;
     text.remove_prefix(static_cast<std::size_t>(end - text.data()));
     const std::string_view name = text.substr(0, text.find_first_of("0123456789"));
-    const Unit* unit = nullptr;
+    const Unit* unit = name == kDay.name ? &kDay : nullptr;
     for (const Unit& each : kUnits) {
       if (each.name == name) unit = &each;
     }
@@ -72,6 +74,10 @@ std::int64_t go_duration(std::string_view text) {
     sum += number * static_cast<double>(unit);
   }
   return static_cast<std::int64_t>(std::min(sum, static_cast<double>(kMost)));
+}
+
+std::optional<std::int64_t> parse_any_duration(std::string_view text) {
+  return is_go_duration(text) ? go_duration(text) : parse_duration(text);
 }
 
 std::string duration_text(std::int64_t nanoseconds) {

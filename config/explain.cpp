@@ -51,7 +51,10 @@ std::vector<Explained> described_by_hand() {
       {"kinds.dialect", "Whose rules read every workload. Auto: its annotations decide.",
        "default Auto"},
       {"kinds.defaultDialect", "For a workload whose annotations do not decide."},
-      {"kinds.segmentMinimum", "How a gang's minimum is divided among its segments."},
+      {"kinds.segmentMinimum",
+       "How a gang's minimum is divided among its segments. Whole rounds it up to full segments, "
+       "Exact does not, and Partial also lets further segments start with any number of pods.",
+       "default Whole; one of Whole, Exact, Partial (or its other name, Seed)"},
       {"kinds.kai", "queueLabelKey, nodePoolLabelKey, gangKnative, defaultsPerType and replaced."}};
 }
 

@@ -23,6 +23,12 @@ void read_resource_weights(ValueReader& from, reader::Value value, const std::st
 
 }  // namespace
 
+std::string FairUse::caveat() const {
+  if (half_life > 0) return {};
+  return "admissionFairSharing.usageHalfLifeTime is 0s, so past use is forgotten at once, and only "
+         "what a queue holds now counts";
+}
+
 FairUse read_fair_use(ValueReader& from, reader::Value value, const std::string& path) {
   FairUse out;
   if (!from.is_map(
@@ -32,10 +38,11 @@ FairUse read_fair_use(ValueReader& from, reader::Value value, const std::string&
   const auto read_duration = [&](const char* key, const std::string& least, std::int64_t& into) {
     const reader::Value given = value[key];
     if (!given) return;
-    const std::int64_t time = go_duration(given.text());
-    if (!is_go_duration(given.text()) || time < go_duration(least) || time > go_duration("8760h"))
-      return from.report(given, path + "." + key,
-                         "expected a duration from " + least + " to 8760h");
+    const std::int64_t time = parse_any_duration(given.text()).value_or(-1);
+    if (time < go_duration(least) || time > go_duration("8760h"))
+      return from.report(
+          given, path + "." + key,
+          "expected a duration from " + least + " to 8760h" + (time < 0 ? kDurationUnits : ""));
     into = time;
   };
   read_duration("usageHalfLifeTime", "0s", out.half_life);

@@ -17,8 +17,16 @@ struct FairUse {
   std::map<std::string, std::int64_t> resource_weights = {{"nvidia.com/gpu", core::kUseUnit}};
   bool across_queues = false;
 
+  /// Returns a sentence if these settings remember no use, and otherwise an empty text.
+  std::string caveat() const;
+
   friend bool operator==(const FairUse&, const FairUse&) = default;
 };
+
+/// This is said where the queues are not known.
+inline constexpr const char* kOnlyScopedQueues =
+    "without admissionFairSharing.acrossQueues, past use orders only the LocalQueues of a "
+    "ClusterQueue that has an admissionScope";
 
 class ValueReader;
 FairUse read_fair_use(ValueReader& from, reader::Value value, const std::string& path);

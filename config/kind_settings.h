@@ -20,7 +20,8 @@ enum class SegmentMinimum : std::uint8_t {
   kExact,  // the same, but the last needed segment only the rest of the minimum
   kSeed,   // KAI's rule: segments beyond the minimum need no pods
 };
-inline constexpr std::array<const char*, 3> kSegmentMinimumNames = {"Whole", "Exact", "Seed"};
+/// The last name is an alias of the one before it.
+inline constexpr std::array kSegmentMinimumNames = {"Whole", "Exact", "Seed", "Partial"};
 
 /// What workloads of a kind get under KAI's rules if they name nothing.
 struct KindDefaults {

@@ -235,6 +235,12 @@ std::string ProfileField::written(const Profile& profile) const {
   return range ? std::to_string(value) : choices[static_cast<std::size_t>(value)];
 }
 
+const char* ProfileField::why_without_effect(const Profile& profile) const {
+  if (path == "search.maxSteps" || path == "search.stepNanoseconds") return "in any profile";
+  const bool needs_backfill = path.starts_with("backfill.") && path != "backfill.enabled";
+  return needs_backfill && !profile.backfill ? "without backfill.enabled: true" : nullptr;
+}
+
 const std::vector<ProfileField>& profile_fields() {
   static const std::vector<ProfileField> kFields = [] {
     std::vector<ProfileField> all = placement_fields();

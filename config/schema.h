@@ -40,6 +40,8 @@ struct ProfileField {
 
   /// The value as users write it.
   std::string written(const Profile& profile) const;
+  /// Returns why the field changes nothing in this profile, or null.
+  const char* why_without_effect(const Profile& profile) const;
 };
 
 /// All fields, in the order in which `config view` writes them.

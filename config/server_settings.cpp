@@ -176,16 +176,6 @@ std::vector<ServerField> kubernetes_fields() {
   return fields;
 }
 
-/// Also days: "30d".
-std::optional<std::int64_t> time_of(std::string_view text) {
-  if (text == "0") return 0;
-  if (!text.ends_with('d')) return parse_duration(text);
-  constexpr std::int64_t kHours = 24;
-  const auto hours = parse_duration(std::string(text.substr(0, text.size() - 1)) + "h");
-  if (!hours || *hours > INT64_MAX / 4 / kHours) return std::nullopt;
-  return *hours * kHours;
-}
-
 }  // namespace
 
 const std::vector<ServerField>& server_fields() {
@@ -239,7 +229,7 @@ std::string ServerField::set(ServerSettings& settings, std::string_view value) c
   }
   if (type == Type::kTime) {
     const std::int64_t least = number == &Server::group_commit_delay ? 0 : 1;
-    const std::int64_t time = time_of(value).value_or(-1);
+    const std::int64_t time = value == "0" ? 0 : parse_duration(value).value_or(-1);
     if (time < least) return shown + " is not a length of time (right: 2ms, 10s, 5m, 30d)";
     settings.*number = time;
     return {};

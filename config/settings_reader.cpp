@@ -383,8 +383,9 @@ void SettingsReader::read_kinds(reader::Value value, const std::string& path) {
       kinds.default_dialect = static_cast<Dialect>(
           choice(v, field, {kDialectNames.begin(), kDialectNames.end()}).value_or(0));
     } else if (v.key() == "segmentMinimum") {
-      kinds.segment_minimum = static_cast<SegmentMinimum>(
-          choice(v, field, {kSegmentMinimumNames.begin(), kSegmentMinimumNames.end()}).value_or(0));
+      const std::int64_t chosen =
+          choice(v, field, {kSegmentMinimumNames.begin(), kSegmentMinimumNames.end()}).value_or(0);
+      kinds.segment_minimum = std::min(static_cast<SegmentMinimum>(chosen), SegmentMinimum::kSeed);
     } else if (v.key() == "kai") {
       read_kai(v, field);
     } else {

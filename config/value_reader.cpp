@@ -161,7 +161,8 @@ std::optional<std::int64_t> ValueReader::profile_value(reader::Value value, cons
   if (time && *time <= field.range->most) return time;
   if (!written.empty())
     report(value, path,
-           "\"" + written + "\" is not a time from 0s to " + duration_text(field.range->most));
+           "\"" + written + "\" is not a time from 0s to " + duration_text(field.range->most) +
+               (time ? "" : kDurationUnits));
   return std::nullopt;
 }
 

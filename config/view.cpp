@@ -214,6 +214,7 @@ class Writer {
     line("- name: " + in_quotes(profile.name), from_file);
     std::string parent;
     for (const ProfileField& field : profile_fields()) {
+      if (!options_.idle_keys && field.why_without_effect(profile) != nullptr) continue;
       const std::size_t dot = field.path.find('.');
       const std::string above = dot == std::string::npos ? "" : field.path.substr(0, dot);
       if (!above.empty() && above != parent) line("  " + above + ":", from_file);

@@ -12,6 +12,7 @@ struct ViewOptions {
   bool effective = false;    // built-in profiles and every default too
   bool show_source = false;  // each line says whether it is built in or from the file
   bool server = true;        // also the parts that only `serve` reads
+  bool idle_keys = true;     // It also writes the keys of a profile that have no effect there.
 };
 
 std::string view(const Settings& settings, const ViewOptions& options);

@@ -106,6 +106,8 @@ struct Decision {
   std::vector<Eviction> evicts, evictions;
   bool evicting = false;  // placed, and the last of `evictions` has not ended
   std::string detail;     // reasons without numbers: name of the missing queue, gate, check, ...
+  /// A Cohort of this name is not in the input, and its own quota could have lifted the refusal.
+  std::string missing_cohort;
   std::int64_t solver_nanoseconds = 0;  // measured by the caller's clock function, 0 without one
 };
 

@@ -129,15 +129,17 @@ class OfflineScheduler::State {
 
   /// More quota would also help the gangs that are too large for the present one.
   Competition competition(std::size_t position, bool with_more_quota = false) {
-    std::vector<Waiting> others;
-    others.reserve(backlog_.size());
-    for (const std::size_t each : backlog_) others.push_back(waiting_of(each));
+    const std::vector<Waiting> others = waiting_of(backlog_);
     return competition_of(
         engine_.planner().context(), waiting_of(position), others, [&](const Workload& each) {
           const Reason reason = never_reason(each);
           const bool lacks_quota = reason == Reason::kQuota || reason == Reason::kQuotaParent;
           return lacks_quota ? !with_more_quota : reason != Reason::kNone;
         });
+  }
+
+  std::vector<QueuePosition> positions(const std::vector<std::size_t>& waiting) {
+    return queue_positions(engine_.planner().context(), waiting_of(waiting));
   }
 
   Reason never_reason(const Workload& workload) {
@@ -225,10 +227,7 @@ class OfflineScheduler::State {
   void reserve_for(std::vector<std::size_t> positions) {
     if (options().profile.backfill)
       positions.insert(positions.end(), waiting_.begin(), waiting_.end());
-    std::vector<Waiting> waiting;
-    waiting.reserve(positions.size());
-    for (const std::size_t position : positions) waiting.push_back(waiting_of(position));
-    outlook_.emplace(engine_.planner().context(), waiting);
+    outlook_.emplace(engine_.planner().context(), waiting_of(positions));
   }
   std::vector<ReservedHosts> reserved() const {
     return outlook_ ? outlook_->reserved() : std::vector<ReservedHosts>();
@@ -378,6 +377,13 @@ class OfflineScheduler::State {
     if (with_reservation_ && waiting.competes)
       waiting.is_holder = with_reservation_->contains(position);
     return waiting;
+  }
+
+  std::vector<Waiting> waiting_of(const std::vector<std::size_t>& positions) const {
+    std::vector<Waiting> all;
+    all.reserve(positions.size());
+    for (const std::size_t each : positions) all.push_back(waiting_of(each));
+    return all;
   }
 
   void note_reservations(const CycleRecords& records) {
@@ -627,6 +633,10 @@ Competition OfflineScheduler::competition(std::size_t workload) {
   return state_->competition(workload);
 }
 
+std::vector<QueuePosition> OfflineScheduler::positions(const std::vector<std::size_t>& waiting) {
+  return state_->positions(waiting);
+}
+
 bool OfflineScheduler::follow(const InventoryChanges& changes) { return state_->follow(changes); }
 std::uint64_t OfflineScheduler::rebuilds() const { return state_->rebuilds(); }
 
@@ -653,6 +663,9 @@ std::span<const topology::NodeRecord> OfflineScheduler::nodes() const {
   return state_->view().nodes();
 }
 std::span<const FlavorRecord> OfflineScheduler::flavors() const { return state_->view().flavors(); }
+const ClusterQueueRecord* OfflineScheduler::cluster_queue(const std::string& name) const {
+  return state_->view().cluster_queue(name);
+}
 std::span<const RefusedObject> OfflineScheduler::refused() const {
   return state_->view().refused();
 }

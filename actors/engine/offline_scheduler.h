@@ -63,6 +63,8 @@ class OfflineScheduler : public ClusterView {
   void suppose_waiting(std::vector<std::size_t> waiting);
   /// Returns the rivals of a workload among those that wait after the last run.
   Competition competition(std::size_t workload);
+  /// Returns the position of each of these workloads, if they are all that wait.
+  std::vector<QueuePosition> positions(const std::vector<std::size_t>& waiting);
   /// Takes back what earlier runs placed, and applies the changes. The cost grows with the
   /// workloads that they touch. Needs a LiveInventory. False: it cannot follow these, and must not
   /// be used any more.
@@ -87,6 +89,7 @@ class OfflineScheduler : public ClusterView {
   const config::Profile& profile() const override;
   std::span<const topology::NodeRecord> nodes() const override;
   std::span<const FlavorRecord> flavors() const override;
+  const ClusterQueueRecord* cluster_queue(const std::string& name) const override;
   std::span<const RefusedObject> refused() const override;
   const solver::FlavorView* view(const std::string& flavor, bool open = false) const override;
   std::vector<std::string> topology_flavors() const override;

@@ -48,6 +48,10 @@ class ClusterView {
   virtual std::span<const topology::NodeRecord> nodes() const = 0;
   /// Flavors of the input, by name.
   virtual std::span<const FlavorRecord> flavors() const = 0;
+  /// Returns null if the input has no ClusterQueue of that name.
+  virtual const ClusterQueueRecord* cluster_queue(const std::string& /*name*/) const {
+    return nullptr;
+  }
   /// Objects of the input that were left out because of errors.
   virtual std::span<const RefusedObject> refused() const = 0;
   /// A flavor's tree with its cells; null for flavors without topology. `open`: with unlabelled

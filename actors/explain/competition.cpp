@@ -109,8 +109,27 @@ bool may_lose_to_victim(const PlanContext& context, const Entrant& own) {
   });
 }
 
-/// Adds the gang's account and those before it, and counts the other lanes in its position. This is
-/// the present order, which each admission changes.
+/// Compares the two accounts below their nearest common one, as UseOrder does.
+Precedence precedence_of(const PlanContext& context, const Entrant& first, const Entrant& own) {
+  if (first.order.recovers && !own.order.recovers) return Precedence::kRecovery;
+  const auto [their_side, our_side] = [&]() -> std::pair<AccountId, AccountId> {
+    const Definitions& definitions = *context.definitions;
+    if (first.queue == own.queue)
+      return {account_of(definitions, *first.queue, first.lane),
+              account_of(definitions, *own.queue, own.lane)};
+    const auto sides =
+        definitions.ledger.sides(first.queue->quota.value(), own.queue->quota.value());
+    return {static_cast<AccountId>(sides.first), static_cast<AccountId>(sides.second)};
+  }();
+  const AccountStanding theirs = standing_of(context, their_side, first),
+                        ours = standing_of(context, our_side, own);
+  if (ours.borrows && !theirs.borrows) return Precedence::kOwnQuota;
+  if (theirs.priority > ours.priority) return Precedence::kPriority;
+  return theirs.compare_use(ours) < 0 ? Precedence::kLessUse : Precedence::kOrder;
+}
+
+/// Adds the gang's account and those before it. This is the present order, which each admission
+/// changes.
 void add_past_use(const PlanContext& context, const Waiting& gang,
                   std::span<const Waiting* const> rivals, Competition& out) {
   constexpr std::size_t kMostAccounts = 5;
@@ -122,14 +141,14 @@ void add_past_use(const PlanContext& context, const Waiting& gang,
   for (AccountShare& each : shares_at(context.use->ledger(), context.time())) {
     if (each.account == name_of(own)) out.account = std::move(each);
   }
-  const auto note_ahead = [&](const Entrant& other) {
+  const auto note_ahead = [&](const Entrant& other, bool holds_hosts) {
     if (name_of(other) == name_of(own) || (gang.is_holder && !outranks(context, other, own)))
       return;
-    out.position += other.queue == own.queue ? 1 : 0;
-    std::vector<std::string>& names = out.accounts_ahead;
-    if (names.size() < kMostAccounts &&
-        std::count(names.begin(), names.end(), name_of(other).name) == 0)
-      names.push_back(name_of(other).name);
+    auto& ahead = out.accounts_ahead;
+    const auto is_same = [&](const auto& each) { return each.first == name_of(other).name; };
+    if (ahead.size() < kMostAccounts && std::none_of(ahead.begin(), ahead.end(), is_same))
+      ahead.emplace_back(name_of(other).name, holds_hosts ? Precedence::kReservation
+                                                          : precedence_of(context, other, own));
   };
   UseOrder order(context);
   const UseOrder::Contest contest = order.enter(own, 0);
@@ -138,24 +157,74 @@ void add_past_use(const PlanContext& context, const Waiting& gang,
     const Entrant other = entrant_of(context, each->order());
     if (!compete(context, own, other)) continue;
     if (each->is_holder && !outranks(context, own, other)) {
-      note_ahead(other);
+      note_ahead(other, true);
     } else {
       order.enter(other, entrants.size());
       entrants.push_back(other);
     }
   }
   for (auto next = order.take(contest); next > 0U; next = order.take(contest))
-    note_ahead(entrants[next.value()]);
+    note_ahead(entrants[next.value()], false);
+}
+
+/// Brings the gangs of one queue into the order in which they would have their turns now.
+void sort_into_turns(const PlanContext& context, const PlanQueue& queue,
+                     std::vector<const Waiting*>& gangs) {
+  const auto entrant = [&](const Waiting* each) {
+    const QueueOrder order = each->order();
+    const bool is_strict = queue.strategy == QueueStrategy::kStrictFifo;
+    return Entrant{is_strict ? QueueOrder{order.since, order.workload} : order, &queue, each->lane};
+  };
+  if (Sharing(*context.options, queue).within_queue) {
+    UseOrder order(context);
+    UseOrder::Contest contest = 0;
+    const std::vector<const Waiting*> entered = gangs;
+    for (std::size_t i = 0; i < entered.size(); ++i) contest = order.enter(entrant(entered[i]), i);
+    for (const Waiting*& each : gangs) each = entered[order.take(contest).value()];
+  } else {
+    std::sort(gangs.begin(), gangs.end(), [&](const Waiting* a, const Waiting* b) {
+      return plans_before(entrant(a).order, entrant(b).order);
+    });
+  }
+  for (auto at = gangs.begin(); at != gangs.end(); ++at) {
+    const Waiting* holder = *at;
+    if (!holder->is_holder || !holder->competes) continue;
+    const auto passed = std::stable_partition(gangs.begin(), at, [&](const Waiting* each) {
+      return outranks(context, entrant(each), entrant(holder));
+    });
+    std::rotate(passed, at, at + 1);
+  }
+  std::stable_partition(gangs.begin(), gangs.end(), [](const Waiting* each) {
+    return each->workload->status.promise != nullptr;
+  });
 }
 
 }  // namespace
+
+std::vector<QueuePosition> queue_positions(const PlanContext& context,
+                                           std::span<const Waiting> waiting) {
+  std::unordered_map<const PlanQueue*, std::vector<const Waiting*>> by_queue;
+  for (const Waiting& each : waiting) {
+    if (const PlanQueue* queue = queue_stood_in(context, *each.workload))
+      by_queue[queue].push_back(&each);
+  }
+  std::vector<QueuePosition> positions(waiting.size());
+  for (auto& [queue, gangs] : by_queue) {
+    sort_into_turns(context, *queue, gangs);
+    std::int64_t turn = 0;
+    for (const Waiting* each : gangs)
+      positions[static_cast<std::size_t>(each - waiting.data())] = {++turn, std::ssize(gangs)};
+  }
+  return positions;
+}
 
 Competition competition_of(const PlanContext& context, const Waiting& gang,
                            std::span<const Waiting> waiting,
                            const std::function<bool(const Workload&)>& never_fits) {
   const PlanQueue* own = queue_stood_in(context, *gang.workload);
   if (own == nullptr) return {};
-  Competition out{1, 1};
+  Competition out;
+  std::vector<const Waiting*> in_queue{&gang};
   Rivalries rivalries(context, *own);
   add_admitted_rivals(context, *gang.workload, rivalries, out);
   std::vector<const Waiting*> ahead;
@@ -173,8 +242,7 @@ Competition competition_of(const PlanContext& context, const Waiting& gang,
     const bool is_before = has_promise || (has_equal_rank && other.is_holder != gang.is_holder
                                                ? other.is_holder
                                                : plans_before(order(other), order(gang)));
-    out.queue_length += queue == own ? 1 : 0;
-    out.position += is_in_lane && is_before ? 1 : 0;
+    if (queue == own) in_queue.push_back(&other);
     const Rivalry rivalry =
         queue == own && !is_in_lane ? Rivalry::kInAnyOrder : rivalries.with(*queue);
     if (rivalry == Rivalry::kNone ||
@@ -186,6 +254,9 @@ Competition competition_of(const PlanContext& context, const Waiting& gang,
     out.is_order_fixed = out.is_order_fixed && rivalry == Rivalry::kInOrder;
     out.has_unplanned = out.has_unplanned || has_promise;
   }
+  sort_into_turns(context, *own, in_queue);
+  out.position = 1 + (std::find(in_queue.begin(), in_queue.end(), &gang) - in_queue.begin());
+  out.queue_length = std::ssize(in_queue);
   std::sort(ahead.begin(), ahead.end(), [](const Waiting* a, const Waiting* b) {
     return plans_before(a->order(), b->order());
   });

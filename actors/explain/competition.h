@@ -16,6 +16,10 @@ Competition competition_of(const PlanContext& context, const Waiting& gang,
                            std::span<const Waiting> waiting,
                            const std::function<bool(const Workload&)>& never_fits);
 
+/// Returns the positions that competition_of() gives, for all gangs at once.
+std::vector<QueuePosition> queue_positions(const PlanContext& context,
+                                           std::span<const Waiting> waiting);
+
 /// Decides which remedies let the gang start beside its rivals. `would_start` plans a scenario with
 /// all waiting gangs. A remedy without a scenario holds only if no gang is ahead.
 void check_promises(const Workload& workload,

@@ -33,6 +33,21 @@ struct Scenario {
   std::shared_ptr<const Workload> request = {};  // If it is set, the gang asks for this.
 };
 
+/// The rule by which one account goes before another. The first that tells them apart decides.
+enum class Precedence : std::uint8_t {
+  kReservation,
+  kRecovery,
+  kOwnQuota,
+  kPriority,
+  kLessUse,
+  kOrder
+};
+
+/// The place of a waiting gang in its ClusterQueue or KAI Queue. It is 0 if the gang is in none.
+struct QueuePosition {
+  std::int64_t position = 0, queue_length = 0;
+};
+
 /// The other gangs that want the same nodes or quota as a waiting gang.
 struct Competition {
   std::int64_t position = 0, queue_length = 0;  // The position counts from 1, and 0 is none.
@@ -43,7 +58,7 @@ struct Competition {
   bool has_unplanned = false;
   /// If past use orders the gang, these are its account and up to five that go first.
   std::optional<AccountShare> account = {};
-  std::vector<std::string> accounts_ahead = {};
+  std::vector<std::pair<std::string, Precedence>> accounts_ahead = {};
 };
 
 /// One remedy. It was solved again on a copy before it is reported.

@@ -185,10 +185,8 @@ void Judge::judge(const Workload& workload, const PlanQueue& queue, Attempt atte
   }
   decision.rejections = std::move(attempt.rejections);
   const bool quota = decision.reason == Reason::kQuota || decision.reason == Reason::kQuotaParent;
-  if (quota && !decision.uncovered_resource && cohort_could_help(queue, decision)) {
-    decision.detail =
-        "Cohort " + queue.missing_cohort + " is not in the input, so its own quota is unknown";
-  }
+  if (quota && !decision.uncovered_resource && cohort_could_help(queue, decision))
+    decision.missing_cohort = queue.missing_cohort;
 }
 
 Reason Judge::never_reason(const Workload& workload, const PlanQueue& queue) {

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "topology/closed_cells.h"
+#include "topology/nodes/device_sets.h"
 
 namespace tessera::core {
 namespace {
@@ -85,6 +86,31 @@ std::vector<NodeCause> in_order(const std::vector<Excluded>& causes,
 
 }  // namespace
 
+std::string device_obstacle(const solver::FlavorView& view, const solver::FilterClass& filter,
+                            std::uint32_t leaf) {
+  using Kind = solver::CauseCount::Kind;
+  const std::uint16_t verdict = filter.verdict[leaf];
+  if (verdict == 0 || verdict == solver::FilterClass::kAbsentLeaf) return {};
+  const Kind kind = filter.causes[verdict - 1U].kind;
+  const topology::Labels& labels =
+      view.nodes()[topology::index(view.tree().nodes(topology::LeafId{leaf}).front())].labels;
+  for (const auto& [key, value] : filter.filter.node_selector) {
+    const bool is_of_driver = key.view().starts_with(topology::kDevicePrefix);
+    if (kind == Kind::kNodeSelector && is_of_driver && !labels.find(key))
+      return "offer no devices of the driver " +
+             std::string(key.view().substr(topology::kDevicePrefix.size()));
+  }
+  if (kind != Kind::kAffinity || !filter.filter.required) return {};
+  for (const topology::NodeSelectorTerm& term : *filter.filter.required) {
+    for (const topology::LabelRequirement& each : term.expressions) {
+      const std::string resource = topology::resource_without_plugin(each.key.view());
+      if (!resource.empty() && labels.find(each.key))
+        return "offer " + resource + " only to resource claims";
+    }
+  }
+  return {};
+}
+
 std::vector<NodeCause> nodes_without_room(const UnitRoom& now, const Amounts& per_pod,
                                           std::size_t most_named) {
   const LimitingResource limiting(now.capacity(), per_pod);
@@ -103,6 +129,10 @@ std::vector<NodeCause> nodes_without_room(const UnitRoom& now, const Amounts& pe
     const std::size_t cause =
         verdict != 0 ? verdict - 1U : filter.causes.size() + limiting.at(view.cells()[leaf]);
     const auto nodes = view.tree().nodes(topology::LeafId{leaf});
+    if (std::string obstacle = device_obstacle(view, filter, leaf); !obstacle.empty()) {
+      causes.push_back({std::move(obstacle), {nodes.begin(), nodes.end()}});
+      continue;
+    }
     causes[cause].nodes.insert(causes[cause].nodes.end(), nodes.begin(), nodes.end());
   }
   return in_order(causes, view.nodes(), most_named);

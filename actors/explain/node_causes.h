@@ -14,6 +14,11 @@
 
 namespace tessera::core {
 
+/// Tessera adds rules about devices to a pod's node selector and affinity. If one of them excludes
+/// the leaf, this returns what is true of such nodes, as a text that begins with "offer".
+std::string device_obstacle(const solver::FlavorView& view, const solver::FilterClass& filter,
+                            std::uint32_t leaf);
+
 /// The nodes of the tree on which no pod of the unit fits, in the order of the causes' texts. Names
 /// the first `most_named` of each cause.
 std::vector<NodeCause> nodes_without_room(const UnitRoom& now, const Amounts& per_pod,

@@ -6,6 +6,13 @@
 
 namespace tessera::core {
 
+const ClusterQueueRecord* PlannerView::cluster_queue(const std::string& name) const {
+  const std::vector<ClusterQueueRecord>& all = inventory_->cluster_queues;
+  const auto found = std::partition_point(all.begin(), all.end(),
+                                          [&](const auto& each) { return each.name < name; });
+  return found != all.end() && found->name == name ? &*found : nullptr;
+}
+
 const solver::FlavorView* PlannerView::view(const std::string& flavor, bool open) const {
   const std::optional<FlavorId> id = find_flavor(planner_->definitions().flavors, flavor);
   return id ? books().cluster().view(*id, open) : nullptr;

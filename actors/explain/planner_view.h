@@ -25,6 +25,7 @@ class PlannerView : public ClusterView {
   const config::Profile& profile() const override { return planner_->options().profile; }
   std::span<const topology::NodeRecord> nodes() const override { return inventory_->nodes; }
   std::span<const FlavorRecord> flavors() const override { return inventory_->flavors; }
+  const ClusterQueueRecord* cluster_queue(const std::string& name) const override;
   std::span<const RefusedObject> refused() const override { return inventory_->refused; }
   const solver::FlavorView* view(const std::string& flavor, bool open = false) const override;
   std::vector<std::string> topology_flavors() const override;

@@ -42,8 +42,12 @@ kubernetes::StoredUse stored_use(Remote& cluster, const LiveFlags& flags, Ledger
 
 api::Json recent_use(Remote& remote, const LiveFlags& flags, LedgerNeed need) {
   if (!remote.is_cluster()) return api::json_of(ledger_body(remote, "/-/recent-use", need));
-  const core::UseLedger ledger(stored_use(remote, flags, need).record);
-  return output::recent_use_json(core::shares_at(ledger, wall_time()));
+  const kubernetes::StoredUse stored = stored_use(remote, flags, need);
+  api::Json list =
+      output::recent_use_json(core::shares_at(core::UseLedger(stored.record), wall_time()));
+  if (stored.settings && !stored.settings->across_queues)
+    list["notes"].push_back(config::kOnlyScopedQueues);
+  return list;
 }
 
 void add_recent_use(const api::Json& accounts, api::Json& queues) {

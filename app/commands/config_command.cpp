@@ -35,11 +35,14 @@ int check(const ConfigFlags& flags) {
   for (const config::Profile& profile : settings.profiles) {
     for (const config::ProfileField* field :
          config::differences(profile, config::default_profile())) {
-      if (!profile.backfill && field->path.starts_with("backfill."))
-        messages.note("profile " + profile.name + ": " + field->path +
-                      " has no effect without backfill.enabled: true");
+      if (const char* why = field->why_without_effect(profile))
+        messages.note("profile " + profile.name + ": " + field->path + " has no effect " + why);
     }
   }
+  if (settings.fair_use && !settings.fair_use->caveat().empty())
+    messages.note(settings.fair_use->caveat());
+  if (settings.fair_use && !settings.fair_use->across_queues)
+    messages.note(config::kOnlyScopedQueues);
   if (messages.errors() == 0 && !write_stdout(flags.file + ": valid\n")) exit.add(Exit::kInternal);
   return finish(flags.run, messages, exit);
 }

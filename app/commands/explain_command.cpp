@@ -290,7 +290,9 @@ class Inquiry {
   std::optional<Decision> decide(std::size_t workload, const std::vector<std::size_t>& list) {
     decisions_ = engine_->run(list);
     for (const Decision& each : decisions_) {
-      if (each.workload == workload) return each;
+      if (each.workload != workload) continue;
+      tell_missing_cohorts(session_, {&each, 1}, messages_);
+      return each;
     }
     return std::nullopt;
   }

@@ -108,6 +108,12 @@ int print_trace(const GenerateTraceFlags& flags) {
       flags.from.empty() ? ingest::TraceTable() : ingest::read_table(flags.from, flags.options);
   ingest::count_dates_from_first({&table, 1});
   ingest::check_queues(cluster, table);
+  for (const std::vector<GangClass>* classes : {&mix.permanent, &mix.classes}) {
+    for (const GangClass& each : *classes) {
+      if (const std::string doubt = cluster.queue_doubt(each.row); !doubt.empty())
+        table.warnings.push_back({ErrorCode::kInvalidInput, doubt, each.where});
+    }
+  }
   const Result<std::string> note =
       flags.from.empty() ? generate_trace(mix, cluster, plan, take)
                          : convert_table(flags, plan, std::move(table.rows), cluster, take);

@@ -442,6 +442,7 @@ int schedule(const ScheduleFlags& flags) {
   tell_scattered(engine, answer.decisions, messages);
   tell_split_domains(engine, answer.decisions, messages);
   tell_only_quota(engine, answer.decisions, messages);
+  tell_missing_cohorts(session, answer.decisions, messages);
   add_results(answer, exit);
   if (!write_answer(engine, answer, session, flags, messages, exit)) exit.add(Exit::kInternal);
   if (!flags.summary_file.empty()) {

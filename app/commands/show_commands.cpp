@@ -303,6 +303,9 @@ int show_use(const ShowFlags& flags) {
     messages.note(
         "no use is recorded: that needs queues, and admissionFairSharing in the scheduler's "
         "configuration");
+  for (const api::Json& each : api::at(accounts, "warnings"))
+    messages.warning(each.get<std::string>());
+  for (const api::Json& each : api::at(accounts, "notes")) messages.note(each.get<std::string>());
   print(flags.output.format == "json" ? api::text_of(accounts) + "\n"
                                       : recent_use_table(accounts, !flags.output.no_headers));
   return 0;

@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "actors/planner/evaluation/sharing.h"
 #include "app/commands.h"
 #include "app/console/terminal.h"
 #include "app/request_check.h"
@@ -68,8 +69,13 @@ int validate(const ValidateFlags& flags) {
       error(found);
     }
   }
-  for (const Error& found : session.input->warnings) messages.warning(found.text());
-  for (const Error& found : references.warnings) messages.warning(found.text());
+  tell_warnings(session.input->warnings, messages);
+  tell_warnings(references.warnings, messages);
+  // Manifests are often validated without the scheduler's configuration.
+  if (const auto& fair_use = session.settings.fair_use) {
+    for (const std::string& each : core::sharing_warnings(inventory, fair_use, session.profile))
+      messages.warning(each);
+  }
   tell_not_honoured(*session.input, session.input->to_place, messages);
   tell_not_honoured(*session.input, session.input->waiting_state, messages);
 

@@ -13,9 +13,7 @@ struct PreemptionHint {
   std::int64_t core::Workload::*member;
   std::int64_t least;
 
-  bool accepts(std::string_view text) const {
-    return !text.empty() && config::is_go_duration(text) && config::go_duration(text) >= least;
-  }
+  bool accepts(std::string_view text) const { return config::parse_any_duration(text) >= least; }
 };
 
 constexpr PreemptionHint kPreemptionHints[] = {
@@ -27,7 +25,7 @@ constexpr PreemptionHint kPreemptionHints[] = {
 void read_preemption_hints(const ObjectHeader& header, core::Workload& workload) {
   for (const PreemptionHint& hint : kPreemptionHints) {
     const std::string_view text = header.annotation(hint.key);
-    if (hint.accepts(text)) workload.*hint.member = config::go_duration(text);
+    if (hint.accepts(text)) workload.*hint.member = config::parse_any_duration(text).value();
   }
 }
 

@@ -127,7 +127,7 @@ void DeviceCatalog::restrict(const topology::Amounts& of_containers, const Devic
   for (const NodeTerms& terms : claims.reaches) require_one_of(terms, filter);
   for (const std::string& resource : only_for_claims) {
     if (of_containers.get(topology::Symbol(resource)) > 0)
-      core::require_label({topology::AskedText(no_plugin_label(resource)),
+      core::require_label({topology::AskedText(topology::no_plugin_label(resource)),
                            topology::LabelOperator::kDoesNotExist,
                            {}},
                           filter);
@@ -136,11 +136,6 @@ void DeviceCatalog::restrict(const topology::Amounts& of_containers, const Devic
 
 std::string driver_label(std::string_view driver) {
   return std::string(topology::kDevicePrefix).append(driver);
-}
-
-std::string no_plugin_label(std::string resource) {
-  if (resource.find('/') == std::string::npos) resource.insert(0, "resource/");
-  return resource.insert(resource.find('/'), ".no-plugin.tessera.dev");
 }
 
 topology::Amounts quota_of_device(const config::ResourceRules& rules, std::string_view device_class,

@@ -54,9 +54,8 @@ struct DeviceCatalog {
   friend bool operator==(const DeviceCatalog&, const DeviceCatalog&) = default;
 };
 
-/// Tessera's record of a node has these labels. They are never written to a Node or a pod.
+/// Tessera's record of a node has this label. It is never written to a Node or a pod.
 std::string driver_label(std::string_view driver);
-std::string no_plugin_label(std::string resource);
 inline constexpr std::string_view kDeviceLabelValue = "available";
 
 /// Returns 1 of each resource whose quota a device uses that is claimed through this class.

@@ -378,7 +378,7 @@ void DeviceIndex::equip(topology::NodeRecord& node) const {
     if (of_plugin == 0 || classes_.empty())
       node.allocatable.set(resource, std::max(amount, of_plugin));
     if (of_plugin == 0 && !topology::is_device_set(resource))
-      node.labels.set(Symbol(no_plugin_label(resource.str())), Symbol(kDeviceLabelValue));
+      node.labels.set(Symbol(topology::no_plugin_label(resource.str())), Symbol(kDeviceLabelValue));
   }
   // A gang that needs these waits for the node to recover, and is not told that it never fits.
   for (const auto& [resource, amount] : possible) {

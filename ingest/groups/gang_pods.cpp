@@ -11,6 +11,7 @@
 
 #include "ingest/fields/field_text.h"
 #include "ingest/objects/job_parts.h"
+#include "ingest/objects/not_honoured.h"
 #include "topology/nodes/integer.h"
 #include "topology/text/wording.h"
 
@@ -46,12 +47,6 @@ PodRank rank_of(ReadContext& context, const ObjectHeader& header) {
                     in_quotes(label->second) + " is no number of 32 bits and does not count");
   }
   return rank;
-}
-
-/// Phrases about what the PodGroup says in place of its pods, or what makes a pod a member.
-bool is_said_by_group(const std::string& phrase) {
-  return phrase.starts_with("annotation kai.scheduler/") || phrase.starts_with(kPodGroupPhrase) ||
-         phrase == kLeafLabelPhrase || phrase == "label kai.scheduler/preemptibility";
 }
 
 /// Names of pod sets: that of the leaf, and numbers for further sizes.

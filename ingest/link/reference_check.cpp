@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "model/flavor_nodes.h"
 #include "topology/text/nearest.h"
 #include "topology/topology_graph.h"
 
@@ -55,6 +56,7 @@ class Checker {
     for (const core::FlavorRecord& flavor : inventory_.flavors) {
       check("ResourceFlavor " + flavor.name, {}, "spec.topologyName", "Topology", flavor.topology,
             topologies_);
+      check_nodes(flavor);
     }
     for (const core::ClusterQueueRecord& queue : inventory_.cluster_queues) check_flavors(queue);
     for (const Workload& workload : inventory_.workloads) check_workload(workload);
@@ -80,6 +82,18 @@ class Checker {
     error.where.object = object;
     error.where.field = field;
     findings_.warnings.push_back(std::move(error));
+  }
+
+  void check_nodes(const core::FlavorRecord& flavor) {
+    if (inventory_.nodes.empty()) return;
+    const topology::TopologySpec* named = nullptr;
+    for (const topology::TopologySpec& each : inventory_.topologies) {
+      if (each.name == flavor.topology) named = &each;
+    }
+    if (std::string why = core::why_no_node_is_in(flavor, named, inventory_.nodes); !why.empty())
+      findings_.warnings.push_back({ErrorCode::kInvalidInput,
+                                    std::move(why),
+                                    {"", 0, 0, "ResourceFlavor " + flavor.name, ""}});
   }
 
   void check_flavors(const core::ClusterQueueRecord& queue) {

@@ -8,6 +8,7 @@
 #include <set>
 #include <unordered_set>
 
+#include "ingest/fields/alike_messages.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/link/link.h"
@@ -15,6 +16,7 @@
 #include "ingest/link/settle_requests.h"
 #include "ingest/reader/limits.h"
 #include "model/codec/record_text.h"
+#include "topology/nodes/device_sets.h"
 #include "topology/nodes/quantity.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
@@ -90,6 +92,22 @@ TraceTimes with_defaults(TraceTimes times, const TraceOptions& options, core::Wo
   return times;
 }
 
+/// Removes the rule that keeps a request of containers on nodes with a device plugin.
+void allow_any_gpus(core::Workload& workload) {
+  for (solver::PodSet& pods : workload.gang.pod_sets) {
+    if (!pods.filter.required) continue;
+    bool allows_all = false;
+    for (topology::NodeSelectorTerm& term : *pods.filter.required) {
+      const std::size_t removed = std::erase_if(term.expressions, [](const auto& each) {
+        return topology::resource_without_plugin(each.key.view()) ==
+               topology::gpu_resource().view();
+      });
+      allows_all = allows_all || (removed > 0 && term.expressions.empty() && term.fields.empty());
+    }
+    if (allows_all) pods.filter.required.reset();
+  }
+}
+
 void append_form(Value value, Value name, std::string& form) {
   const reader::Position at = value.position(), skipped = name.position();
   form.append(value.key()).append(1, '\0').append(1, static_cast<char>(value.type()));
@@ -118,7 +136,7 @@ std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::O
   const std::size_t errors = context.error_count();
   const std::vector<std::string> known = {
       "time",         "startSeconds", "runSeconds", "checkpointSeconds",
-      "limitSeconds", "recovery",     "workload"};
+      "limitSeconds", "recovery",     "anyGpus",    "workload"};
   check_keys(context, line, known);
   const auto given = [&](std::string_view key) {
     return line.root[key] && !line.root[key].is(Type::kNull);
@@ -138,6 +156,10 @@ std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::O
   if (given("recovery") && !times.recovers_from_memory && recovery.text() != "Checkpoint")
     report(context, where_of(line, recovery.position(), "recovery"),
            "must be Checkpoint or Memory");
+  const Value any_gpus = line.root["anyGpus"];
+  times.takes_any_gpus = any_gpus.text() == "true";
+  if (given("anyGpus") && !any_gpus.is(Type::kBool))
+    report(context, where_of(line, any_gpus.position(), "anyGpus"), "must be true or false");
   if (given("workload") && !workload.is(Type::kMap)) {
     report(context, where_of(line, workload.position(), "workload"), "must be an object");
   }
@@ -221,12 +243,15 @@ void Trace::fold_errors(std::vector<Error>& errors) const {
 }
 
 void Trace::tell_warnings(std::vector<Error>& warnings) {
+  std::vector<Error> all;
   for (Warning& warning : warnings_) {
     if (warning.count > 1) {
       warning.first.message += " (and " + std::to_string(warning.count - 1) + " more of the trace)";
     }
-    warnings.push_back(std::move(warning.first));
+    all.push_back(std::move(warning.first));
   }
+  for (Error& each : first_of_each_kind(all, kMostAlikeInTrace))
+    warnings.push_back(std::move(each));
   warnings_.clear();
   warning_positions_.clear();
 }
@@ -450,6 +475,7 @@ void Trace::finish(ReadContext& context, const config::Settings& settings,
   for (const std::size_t i : order) {
     const Line& line = lines_[line_of[i]];
     const TraceTimes times = with_defaults(line.times, options, workloads[i]);
+    if (times.takes_any_gpus) allow_any_gpus(workloads[i]);
     const std::int64_t arrival = workloads[i].created;
     out.trace.push_back({std::make_shared<const core::Workload>(std::move(workloads[i])), arrival,
                          times.start, times.run, line.where, times.observed, times.checkpoint,

@@ -34,6 +34,7 @@ struct TraceTimes {
   std::optional<std::int64_t> observed = {};  // when it did start
   std::int64_t checkpoint = 0, limit = 0;
   bool recovers_from_memory = false;
+  bool takes_any_gpus = false;  // It also takes GPUs that a node offers only to resource claims.
 };
 
 /// The times of a line. Nothing, and an error, if a part of the line other than the workload is

@@ -55,7 +55,7 @@ Machines::Machines(Site& site) : site_(site), nodes_(site.context.inventory.node
     describe(machine);
     if (const std::int64_t* weight = machine.get(&NodeFacts::weight)) weights.insert(*weight);
   }
-  if (weights.size() > 1) site.warn("not honoured by this version: the Weight of nodes");
+  if (weights.size() > 1) site.warn("not honoured: the Weight of nodes");
   for (const auto& [name, labels] : site.instances) {
     for (const auto& [key, value] : labels) {
       if (find(name) != nullptr && !node(*find(name)).labels.find(key))

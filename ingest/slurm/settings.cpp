@@ -239,7 +239,7 @@ void read_partition_object(Site& site, reader::Value object) {
 
 void warn_of_dropped_settings(const Site& site) {
   for (const auto& [key, dropped] : site.dropped) {
-    std::string text = "not honoured by this version: " + key.second;
+    std::string text = "not honoured: " + key.second;
     if (!dropped.partitions.empty())
       text.append(word_for(std::ssize(dropped.partitions), " of partition ", " of partitions "))
           .append(shown_names(dropped.partitions));

@@ -10,6 +10,22 @@
 #include "topology/text/wording.h"
 
 namespace tessera::ingest {
+namespace {
+
+/// A time begins with a digit, and a number of GPUs has nothing else.
+bool may_hold(CsvHeader::Column column, const std::string& cell) {
+  if (says_unknown(cell)) return true;
+  const std::size_t other = cell.find_first_not_of("0123456789.,");
+  return column == CsvHeader::kGpus ? other == std::string::npos : other > 0;
+}
+
+}  // namespace
+
+bool says_unknown(const std::string& cell) {
+  constexpr std::array<std::string_view, 8> kWords = {"",    "na",   "n/a",  "nan",
+                                                      "nat", "none", "null", "unknown"};
+  return std::count(kWords.begin(), kWords.end(), lower_case(cell)) > 0;
+}
 
 Result<ColumnNames> parse_column_names(const std::string& text) {
   const std::vector<std::string> keys(CsvHeader::kKeys.begin(), CsvHeader::kKeys.end());
@@ -83,9 +99,11 @@ std::string CsvHeader::advice() const {
     const std::string key = std::string(kKeys.at(column)) + "=";
     if (has(column)) return as_csv_cell(key + name_of(column));
     for (const char* word : words) {
-      for (const std::string& cell : ignored()) {
-        if (cell.size() <= kMostShown && lower_case(cell).find(word) != std::string::npos)
-          return as_csv_cell(key + cell);
+      for (std::size_t i = 0; i < cells.size(); ++i) {
+        const bool may_fit = columns[i] == kOther && cells[i].size() <= kMostShown &&
+                             (i >= first_row.size() || may_hold(column, first_row[i]));
+        if (may_fit && lower_case(cells[i]).find(word) != std::string::npos)
+          return as_csv_cell(key + cells[i]);
       }
     }
     return key + "NAME";

@@ -15,6 +15,9 @@ namespace tessera::ingest {
 /// This maps Tessera's names of columns to those of a file.
 using ColumnNames = std::map<std::string, std::string>;
 
+/// Returns true for an empty cell, and for words such as "n/a".
+bool says_unknown(const std::string& cell);
+
 /// Reads the value of --columns.
 Result<ColumnNames> parse_column_names(const std::string& text);
 
@@ -51,7 +54,8 @@ struct CsvHeader {
   std::vector<std::string> ignored() const;
 
   std::vector<std::string> cells;
-  std::vector<Column> columns;  // This is parallel to `cells`.
+  std::vector<std::string> first_row = {};  // advice() suggests no column that has a word here.
+  std::vector<Column> columns;              // This is parallel to `cells`.
 };
 
 }  // namespace tessera::ingest

@@ -9,6 +9,7 @@
 
 #include "ingest/fields/field_text.h"
 #include "topology/derive.h"
+#include "topology/nodes/device_sets.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
 
@@ -88,6 +89,24 @@ std::vector<std::string> topology_request(const RowGang& gang, const std::string
           member(prefix + "slice-size", std::to_string(gang.slice))};
 }
 
+using QueueName = std::pair<std::string, std::string>;
+
+/// Returns the namespace and the name of each queue of the cluster that a row may mean by `text`.
+std::vector<QueueName> queues_named(const RowCluster& cluster, const std::string& text) {
+  const std::size_t slash = text.find('/');
+  const std::string name = text.substr(slash == std::string::npos ? 0 : slash + 1);
+  const std::string space = slash == std::string::npos ? "" : text.substr(0, slash);
+  if (cluster.queues.empty()) return {{space.empty() ? cluster.namespace_name : space, name}};
+  std::vector<QueueName> all;
+  for (const QueueName& each : cluster.queues) {
+    // A KAI Queue belongs to no namespace.
+    const bool has_namespace = space.empty() || space == each.first || cluster.has_kai_queues;
+    if (each.second == name && has_namespace)
+      all.emplace_back(space.empty() ? each.first : space, name);
+  }
+  return all;
+}
+
 }  // namespace
 
 RowCluster::RowCluster(const core::Inventory& inventory)
@@ -100,6 +119,7 @@ RowCluster::RowCluster(const core::Inventory& inventory)
   std::map<std::int64_t, std::int64_t> tray_sizes, rack_sizes;
   std::map<std::string, std::int64_t> taints;
   std::int64_t trays = 0;
+  const topology::Symbol no_plugin(topology::no_plugin_label(topology::gpu_resource().str()));
   for (const topology::NodeRecord& node : inventory.nodes) {
     const std::int64_t gpus =
         std::min(node.allocatable.get(topology::gpu_resource()), kMostGpusOfRow);
@@ -107,6 +127,7 @@ RowCluster::RowCluster(const core::Inventory& inventory)
     if (gpus <= 0 || !path) continue;
     Rack& rack = by_path[*path];
     ++rack.built;
+    has_claim_only_nodes = has_claim_only_nodes || node.labels.find(no_plugin);
     if (!node.usable()) continue;
     rack.usable.push_back(gpus);
     usable_gpus += gpus;
@@ -169,14 +190,11 @@ std::string RowCluster::form_of(const TraceRow& row, std::int64_t number) const 
 }
 
 std::string RowCluster::job_text(const TraceRow& row, std::int64_t number) const {
-  std::pair<std::string, std::string> queue{namespace_name, row.queue};
+  QueueName queue{namespace_name, row.queue};
   if (row.queue.empty() && !queues.empty()) {
     queue = queues[static_cast<std::size_t>(number) % queues.size()];
-  } else if (const auto named =
-                 std::find_if(queues.begin(), queues.end(),
-                              [&](const auto& each) { return each.second == row.queue; });
-             named != queues.end()) {
-    queue = *named;
+  } else if (const std::vector<QueueName> named = queues_named(*this, row.queue); !named.empty()) {
+    queue = named[0];
   }
   std::vector<std::string> selector, tolerations, annotations;
   if (row.checkpoint > 0)
@@ -215,18 +233,27 @@ std::string RowCluster::line_text(const TraceRow& row, std::int64_t number) cons
          (row.run == INT64_MAX ? "" : R"(,"runSeconds":)" + seconds_of_row(row.run)) +
          (row.start > 0 ? R"(,"startSeconds":)" + seconds_of_row(*row.start) : "") +
          (row.checkpoint > 0 ? R"(,"checkpointSeconds":)" + seconds_of_row(*row.checkpoint) : "") +
-         R"(,"workload":)" + job_text(row, number) + "}\n";
+         (has_claim_only_nodes ? R"(,"anyGpus":true)" : "") + R"(,"workload":)" +
+         job_text(row, number) + "}\n";
 }
 
 std::string RowCluster::queue_fault(const TraceRow& row) const {
-  const auto is_named = [&](const auto& each) { return each.second == row.queue; };
-  if (row.queue.empty() || queues.empty() || std::any_of(queues.begin(), queues.end(), is_named))
-    return {};
+  if (row.queue.empty() || !queues_named(*this, row.queue).empty()) return {};
+  const bool has_namespace = row.queue.find('/') != std::string::npos && !has_kai_queues;
   std::vector<std::string> known;
   known.reserve(queues.size());
-  for (const auto& each : queues) known.push_back(each.second);
+  for (const auto& [space, name] : queues)
+    known.push_back((has_namespace ? space + "/" : "") + name);
   return std::string("the cluster has no ") + (has_kai_queues ? "leaf Queue " : "LocalQueue ") +
          in_quotes(row.queue) + did_you_mean(row.queue, known);
+}
+
+std::string RowCluster::queue_doubt(const TraceRow& row) const {
+  const std::vector<QueueName> named = queues_named(*this, row.queue);
+  if (named.size() < 2) return {};
+  return std::to_string(named.size()) + " namespaces have a LocalQueue " + in_quotes(row.queue) +
+         ", and all its gangs go to " + named[0].first + "/" + row.queue +
+         ": write NAMESPACE/NAME to choose";
 }
 
 }  // namespace tessera::ingest

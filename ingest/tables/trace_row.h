@@ -24,7 +24,7 @@ struct TraceRow {
   std::int64_t limit_seconds = 0;  // 0: none
   std::int64_t pods = 0;           // 0: as few as hold the GPUs
   std::string priority = {};       // a WorkloadPriorityClass
-  std::string queue = {};          // a LocalQueue; empty: the queues take turns
+  std::string queue = {};          // NAME or NAMESPACE/NAME; empty: the queues take turns
   int line = 0;
   std::optional<std::int64_t> start = {}, checkpoint = {};  // nanoseconds
   std::int64_t slice = 0;  // It has this many nodes in each of its racks. With 0, its size decides.
@@ -49,6 +49,8 @@ struct RowCluster {
   bool holds(const RowGang& gang) const;
   /// Returns why the row's queue cannot be used, or an empty text.
   std::string queue_fault(const TraceRow& row) const;
+  /// Returns a warning if several namespaces have a LocalQueue of that name, or an empty text.
+  std::string queue_doubt(const TraceRow& row) const;
   /// The largest power of two that a rack holds.
   std::int64_t slice_trays() const;
   static std::string job_name(std::int64_t number) { return "j" + std::to_string(number); }
@@ -69,6 +71,7 @@ struct RowCluster {
   std::vector<std::pair<std::string, std::string>> queues;  // namespace and name
   bool has_kai_queues = false;         // `queues` has the leaves of the KAI Queues.
   std::vector<std::string> tolerated;  // keys of taints that most nodes have
+  bool has_claim_only_nodes = false;   // Some nodes offer their GPUs only to resource claims.
   /// A label of each Job, which its pods also ask of their nodes. Empty: none.
   std::pair<std::string, std::string> mark;
 };

@@ -7,6 +7,7 @@
 #include <map>
 #include <sstream>
 
+#include "ingest/fields/alike_messages.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/timestamp.h"
 #include "ingest/reader/reader.h"
@@ -43,12 +44,6 @@ std::optional<std::int64_t> seconds_of_date(std::string text) {
   return std::nullopt;
 }
 
-bool says_unknown(const std::string& cell) {
-  constexpr std::array<std::string_view, 8> kWords = {"",    "na",   "n/a",  "nan",
-                                                      "nat", "none", "null", "unknown"};
-  return std::count(kWords.begin(), kWords.end(), lower_case(cell)) > 0;
-}
-
 /// A decimal number times 10^9. Nothing if it is none, or not from 0 to `most`.
 std::optional<std::int64_t> billionths(std::string text, std::int64_t most) {
   if (text.find_first_of("0123456789") == std::string::npos ||
@@ -58,6 +53,12 @@ std::optional<std::int64_t> billionths(std::string text, std::int64_t most) {
   const auto read = topology::Quantity::parse(text);
   const auto value = read ? read->nano_value() : std::nullopt;
   return value && *value >= 0 && *value <= most * kBillion ? value : std::nullopt;
+}
+
+std::vector<std::string> first_cells(std::string_view rows, char delimiter) {
+  int lines = 0;
+  return csv_cells(take_row(rows, {&delimiter, 1}, lines), delimiter)
+      .value_or(std::vector<std::string>());
 }
 
 class TableReader {
@@ -244,6 +245,7 @@ class TableReader {
       for (const char delimiter : {',', ';', '\t'}) {
         header_ = {csv_cells(line, delimiter).value_or(std::vector<std::string>()),
                    options_.columns};
+        header_.first_row = first_cells(text, delimiter);
         if (names_in(header_) > names_in(widest)) widest = header_;
         if (std::count(header_.columns.begin(), header_.columns.end(), kOther) + 2 >
             std::ssize(header_.columns))
@@ -374,13 +376,19 @@ std::int64_t count_dates_from_first(std::span<TraceTable> tables) {
 
 void check_queues(const RowCluster& cluster, TraceTable& table) {
   std::map<std::string, std::string> faults;
+  std::vector<Error> errors, warnings;
   for (const TraceRow& row : table.rows) {
     if (faults.contains(row.queue)) continue;
+    const Where where{table.file, row.line, 0, "", "queue"};
     if (const std::string& fault = faults[row.queue] = cluster.queue_fault(row); !fault.empty())
-      table.errors.push_back({ErrorCode::kInvalidInput,
-                              fault + ", so its rows are left out",
-                              {table.file, row.line, 0, "", "queue"}});
+      errors.push_back({ErrorCode::kInvalidInput, fault + ", so its rows are left out", where});
+    if (std::string doubt = cluster.queue_doubt(row); !doubt.empty())
+      warnings.push_back({ErrorCode::kInvalidInput, std::move(doubt), where});
   }
+  for (Error& each : first_of_each_kind(errors, kMostAlikeInTrace))
+    table.errors.push_back(std::move(each));
+  for (Error& each : first_of_each_kind(warnings, kMostAlikeInTrace))
+    table.warnings.push_back(std::move(each));
   std::erase_if(table.rows, [&](const TraceRow& row) { return !faults.at(row.queue).empty(); });
 }
 

@@ -35,7 +35,7 @@ TraceTable read_table(const std::string& path, const TraceOptions& options);
 std::int64_t count_dates_from_first(std::span<TraceTable> tables);
 
 /// Leaves out the rows whose queue the cluster lacks, with an error for the first row of each
-/// queue.
+/// queue. Warns of names that stand for several queues.
 void check_queues(const RowCluster& cluster, TraceTable& table);
 
 }  // namespace tessera::ingest

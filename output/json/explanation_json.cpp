@@ -224,7 +224,8 @@ constexpr std::size_t kMostGangsNamed = 64;
 void add_competition(const core::Competition& competition, Json& out) {
   if (competition.account) {
     out["fairUse"] = account_json(*competition.account);
-    out["fairUse"]["ahead"] = competition.accounts_ahead;
+    Json& ahead = out["fairUse"]["ahead"] = Json::array();
+    for (const auto& [name, why] : competition.accounts_ahead) ahead.push_back(name);
   }
   if (competition.position == 0) return;
   out["position"] = competition.position;

@@ -8,6 +8,7 @@
 
 #include "model/reason.h"
 #include "output/text/preemption_text.h"
+#include "output/text/quota_text.h"
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
 #include "topology/nodes/locks.h"
@@ -26,60 +27,6 @@ using Kind = FlavorRejection::Kind;
 
 const core::Workload& workload_of(const ClusterView& cluster, const Decision& decision) {
   return cluster.workload(decision.workload);
-}
-
-bool is_quota(const FlavorRejection& r) {
-  return r.kind == Kind::kOverMaximum || r.kind == Kind::kNoUnusedQuota;
-}
-
-/// The resource to name when several are short: the one that most flavors refuse; of equals, a
-/// device before other resources.
-topology::Symbol scarcest(const std::vector<FlavorRejection>& rejections) {
-  std::map<std::string_view, std::set<std::string>> flavors;  // by resource name
-  for (const FlavorRejection& r : rejections) {
-    if (is_quota(r)) flavors[r.resource.view()].insert(r.flavor);
-  }
-  std::string_view best;
-  const auto rank = [&](std::string_view name) {
-    return std::make_pair(flavors[name].size(), name.find('/') != std::string_view::npos);
-  };
-  for (const auto& [name, of] : flavors) {
-    if (best.empty() || rank(name) > rank(best)) best = name;
-  }
-  return topology::Symbol(best);
-}
-
-std::string unused_quota_text(const FlavorRejection& r, const std::string& queue, Form form) {
-  const auto amount = [&](std::int64_t value) {
-    return topology::amount_text(r.resource.view(), value);
-  };
-  const std::int64_t needed = topology::saturating_add(r.previous, r.request);
-  const std::string what = form == Form::kClause && r.resource == topology::gpu_resource()
-                               ? counted(needed, "GPU", "GPUs")
-                               : amount(needed) + " " + r.resource.str();
-  return (form == Form::kClause ? "it needs " : "needs ") + what + " in flavor " + r.flavor +
-         ", and queue " + queue + " has " + amount(std::max<std::int64_t>(0, needed - r.missing)) +
-         " of " + amount(r.limit) + " left";
-}
-
-std::string quota_text(const ClusterView& cluster, const Decision& decision, Form form) {
-  if (decision.uncovered_resource) {
-    return "no quota of ClusterQueue " + decision.cluster_queue + " covers " +
-           decision.uncovered_resource->str();
-  }
-  const std::vector<FlavorRejection>& rejections = standing(decision);
-  const topology::Symbol resource = scarcest(rejections);
-  std::set<std::string> told;
-  std::string out;
-  for (const FlavorRejection& r : rejections) {
-    if (!is_quota(r) || r.resource != resource || !told.insert(r.flavor).second) continue;
-    const bool is_used_up = r.kind == Kind::kNoUnusedQuota && r.limiting_queue.empty();
-    out +=
-        (out.empty() ? "" : "; ") + (is_used_up ? unused_quota_text(r, decision.cluster_queue, form)
-                                                : clear_rejection(cluster, r, form));
-  }
-  if (!out.empty() && !decision.detail.empty()) out += "; ";
-  return out + decision.detail;
 }
 
 /// `flavor` is empty if the queue takes any flavor and there is none: all were refused.

@@ -6,6 +6,7 @@
 
 #include "actors/explain/tree_evidence.h"
 #include "ingest/annotations/group_annotations.h"
+#include "ingest/objects/not_honoured.h"
 #include "model/nvlink_domains.h"
 #include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
@@ -45,7 +46,7 @@ std::size_t most_characters(const ExplanationOptions& options) {
 }
 
 std::size_t most_blockers(const ExplanationOptions& options) {
-  constexpr std::size_t kMost = 10;
+  constexpr std::size_t kMost = 5;
   return options.node_names ? SIZE_MAX : kMost;
 }
 
@@ -194,7 +195,8 @@ std::string host_lines(const solver::FlavorView* view, const Evidence& evidence,
   constexpr std::string_view kResource = "resource ";
   std::string out;
   for (const core::NodeCause& cause : evidence.without_room) {
-    const std::string what = !cause.text.starts_with(kResource) ? "are excluded by " + cause.text
+    const std::string what = cause.text.starts_with("offer ")     ? cause.text
+                             : !cause.text.starts_with(kResource) ? "are excluded by " + cause.text
                              : cause.text.ends_with(topology::gpu_resource().view())
                                  ? "have too few free GPUs"
                                  : "have too little free " + cause.text.substr(kResource.size());
@@ -336,7 +338,8 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
       decision.outcome == Outcome::kNever && evidence.domain_levels == core::DomainLevels::kNone;
   if (!workload.compute_domain.empty() && !fits_nowhere)
     out += labelled("", "ComputeDomain " + workload.compute_domain + domain_rule(evidence));
-  for (const std::string& phrase : workload.not_honoured) out += labelled("ignored", phrase);
+  for (const std::string& phrase : workload.not_honoured)
+    out += labelled("ignored", ingest::with_cause(phrase));
   if (decision.outcome == Outcome::kPlaced)
     return out + placed_text(cluster, decision, evidence, options);
   return out + refused_text(cluster, decision, evidence, options);

@@ -2,11 +2,15 @@
 #include "output/text/refusal_text.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
+#include "actors/explain/node_causes.h"
+#include "model/flavor_nodes.h"
 #include "output/text/binding_text.h"
 #include "output/text/names.h"
 #include "output/text/preemption_text.h"
+#include "topology/nodes/device_sets.h"
 #include "topology/nodes/planned_taint.h"
 #include "topology/text/hostlist.h"
 #include "topology/text/wording.h"
@@ -102,10 +106,37 @@ std::string unknown_label(const ClusterView& cluster, const solver::PodSet& pod_
       const auto value = node.labels.find(wanted.first);
       return value && value->view() == wanted.second.view();
     };
-    if (std::none_of(cluster.nodes().begin(), cluster.nodes().end(), has_it))
+    const bool is_own = !wanted.first.view().starts_with(topology::kDevicePrefix);
+    if (is_own && std::none_of(cluster.nodes().begin(), cluster.nodes().end(), has_it))
       return std::string(wanted.first.view()).append("=").append(wanted.second.view());
   }
   return {};
+}
+
+/// Counts the leaves by their core::device_obstacle(), if the reason's filter excludes them.
+std::map<std::string, std::int64_t> device_obstacles(const solver::FlavorView* view,
+                                                     const solver::PodSet& pod_set, Reason reason) {
+  std::map<std::string, std::int64_t> counts;
+  if (view == nullptr || reason == Reason::kTaint) return counts;
+  const auto filter = view->filter_class(pod_set.filter);
+  for (std::uint32_t leaf = 0; leaf < filter->verdict.size(); ++leaf) {
+    const std::string obstacle = core::device_obstacle(*view, *filter, leaf);
+    if (!obstacle.empty() && filter_of(filter->causes[filter->verdict[leaf] - 1U], reason))
+      ++counts[obstacle];
+  }
+  return counts;
+}
+
+/// Says why the flavor's topology has no host.
+std::string no_hosts_text(const ClusterView& cluster, const std::string& flavor,
+                          const solver::FlavorView& view) {
+  for (const core::FlavorRecord& each : cluster.flavors()) {
+    if (each.name != flavor) continue;
+    if (std::string why = core::why_no_node_is_in(each, &view.tree().topology(), cluster.nodes());
+        !why.empty())
+      return why;
+  }
+  return "no node of flavor " + flavor + " is ready and not cordoned";
 }
 
 std::string first_rejection_text(const ClusterView& cluster, const Decision& decision, Form form) {
@@ -140,15 +171,27 @@ std::string filter_text(const ClusterView& cluster, const Decision& decision,
                                 ? unknown_label(cluster, gang.pod_sets[failed->pod_set])
                                 : "";
   if (!label.empty()) return "no node has the label " + label + " of its node selector";
+  const std::string of_all = " of " + counted(failed->refusal->leaves, "node", "nodes");
+  std::vector<std::string> obstacles;
+  std::int64_t without_devices = 0;
+  for (const auto& [text, leaves] :
+       device_obstacles(cluster.view(failed->flavor, evidence.open), gang.pod_sets[failed->pod_set],
+                        decision.reason)) {
+    obstacles.push_back(std::to_string(leaves).append(of_all).append(" ").append(text));
+    without_devices += leaves;
+  }
   std::string out, room;
   for (const solver::CauseCount& cause : failed->refusal->causes) {
     if (const auto filter = filter_of(cause, decision.reason)) {
-      out += (out.empty() ? "" : ", ") + *filter + " on " + std::to_string(cause.leaves) + " of " +
-             counted(failed->refusal->leaves, "node", "nodes");
+      if (cause.leaves <= without_devices) continue;
+      out += (out.empty() ? "" : ", ") + *filter + " on " +
+             std::to_string(cause.leaves - without_devices) + of_all;
     } else if (cause.kind == solver::CauseCount::Kind::kResource) {
       room += "; " + counted(cause.leaves, "has", "have") + " too little " + cause.detail;
     }
   }
+  if (out.empty() && !obstacles.empty()) return joined_with_and(obstacles) + room;
+  if (!obstacles.empty()) out += "; " + joined_with_and(obstacles);
   if (out.empty() && evidence.tree) return tree_text(*evidence.tree);
   const std::size_t pod_set = evidence.binding ? evidence.binding->pod_set : failed->pod_set;
   return "pod set " + gang.pod_sets[pod_set].name +
@@ -215,7 +258,8 @@ std::string failed_placement_text(const ClusterView& cluster, const Decision& de
   }
   const solver::FlavorView* view = cluster.view(evidence.flavor, evidence.open);
   if (solver::is_invalid(obstacle) || view == nullptr) return kueue_rejection(cluster, *failed);
-  if (obstacle == solver::Obstacle::kNoDomains) return "no usable node in flavor " + failed->flavor;
+  if (obstacle == solver::Obstacle::kNoDomains)
+    return no_hosts_text(cluster, failed->flavor, *view);
   std::string text = form == Form::kClause ? binding_clause(*view, workload.gang, evidence)
                                            : binding_text(*view, workload.gang, evidence);
   if (obstacle == solver::Obstacle::kOverbooked) text += ", less what overlapping flavors hold";

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "output/text/summary.h"
 
+#include <algorithm>
 #include <cmath>
+#include <iterator>
+#include <map>
+#include <sstream>
 #include <utility>
 
 #include "ingest/fields/timestamp.h"
@@ -16,10 +20,21 @@
 namespace tessera::output {
 namespace {
 
+constexpr std::size_t kMostRemedies = 3;
+
+/// Shortens a list such as "a, b and c" to five names.
+std::string few_of(std::string subject) {
+  std::erase(subject, ',');
+  std::istringstream words(subject);
+  std::vector names(std::istream_iterator<std::string>(words), {});
+  std::erase(names, "and");
+  return joined_with_and(first_few(std::move(names)));
+}
+
 std::string finish_condition(const core::Remedy& remedy, const core::Competition& others) {
   const std::string who = remedy.jobs > core::kMostJobsOfRemedy
                               ? "the " + std::to_string(remedy.jobs) + " jobs in its way"
-                              : remedy.subject;
+                              : few_of(remedy.subject);
   if (remedy.enough && !remedy.starts) return who + " finished";
   if (remedy.jobs <= 1) return who + " finishes";
   // Smaller jobs could take the room bit by bit.
@@ -51,7 +66,7 @@ std::string rival_count(const core::Competition& others) {
                                : counted(ahead, "job", "jobs") + " may go ahead of it";
 }
 
-/// Writes the sentences about the future, and names the rivals only in the first that needs them.
+/// Writes the sentences about the future, and says only once what else may stand in the way.
 class Prospects {
  public:
   Prospects(const core::ClusterView& cluster, const core::Workload& workload,
@@ -60,11 +75,10 @@ class Prospects {
 
   std::string fits_if(const std::string& condition, bool starts) {
     if (starts) return "It would start if " + condition + ".";
-    if (others_.rivals == 0)
-      return "It would fit if " + condition + ", but its queue may not admit it.";
+    if (std::exchange(has_warned_, true)) return "It would also fit if " + condition + ".";
     return "It would fit if " + condition + ", but " +
-           (std::exchange(has_named_, true) ? rival_count(others_)
-                                            : rivals_text(others_, workload_.namespace_name)) +
+           (others_.rivals == 0 ? "its queue may not admit it"
+                                : rivals_text(others_, workload_.namespace_name)) +
            ".";
   }
 
@@ -88,8 +102,9 @@ class Prospects {
   std::string of_start(const core::EstimatedStart& start) const {
     if (start.is_guess || !core::may_start_later(start, others_))
       return start_sentence(cluster_, start);
-    return "It fits at " + start_text(cluster_, start) + ". " + rival_count(others_) +
-           ", so it may start later.";
+    return "It fits at " + start_text(cluster_, start) + ". " +
+           (has_warned_ ? "It may start later."
+                        : rival_count(others_) + ", so it may start later.");
   }
 
  private:
@@ -97,7 +112,7 @@ class Prospects {
   const core::Workload& workload_;
   const core::Evidence& evidence_;
   const core::Competition& others_ = evidence_.competition;
-  bool has_named_ = false;
+  bool has_warned_ = false;
 };
 
 std::string patience_sentences(const core::PatientWait& wait) {
@@ -110,10 +125,47 @@ std::string patience_sentences(const core::PatientWait& wait) {
          ingest::timestamp_text(wait.latest) + " at the latest.";
 }
 
+/// Returns the remedies that help, and the others too if `wants_all`.
+std::vector<const core::Remedy*> useful_remedies(const core::Evidence& evidence, bool wants_all) {
+  std::vector<const core::Remedy*> useful;
+  for (const core::Remedy& each : evidence.remedies) {
+    if (each.enough || each.fits_when_empty || wants_all) useful.push_back(&each);
+  }
+  return useful;
+}
+
+/// Keeps those that are the most certain to start the gang, in their order.
+void keep_best(std::size_t most, std::vector<const core::Remedy*>& remedies) {
+  std::stable_sort(remedies.begin(), remedies.end(), [](const auto* a, const auto* b) {
+    return std::tie(a->starts, a->enough) > std::tie(b->starts, b->enough);
+  });
+  remedies.resize(std::min(most, remedies.size()));
+  std::sort(remedies.begin(), remedies.end());
+}
+
+const char* precedence_text(core::Precedence why, bool is_one) {
+  switch (why) {
+    case core::Precedence::kReservation:
+      return "a reservation";
+    case core::Precedence::kRecovery:
+      return "a gang that recovers from a node failure";
+    case core::Precedence::kOwnQuota:
+      return is_one ? "enough quota of its own for its next gang"
+                    : "enough quota of their own for their next gangs";
+    case core::Precedence::kPriority:
+      return "a higher priority";
+    case core::Precedence::kLessUse:
+      return is_one ? "less recent use for its weight" : "less recent use for their weights";
+    case core::Precedence::kOrder:
+      break;
+  }
+  return "the same use and an earlier gang";
+}
+
 }  // namespace
 
 std::vector<std::string> summary(const core::ClusterView& cluster, const core::Decision& decision,
-                                 const core::Evidence& evidence, bool with_failed_remedies) {
+                                 const core::Evidence& evidence, bool with_all_remedies) {
   const char* state = decision.outcome == core::Outcome::kNever     ? " can never fit"
                       : decision.outcome == core::Outcome::kInvalid ? " is invalid"
                                                                     : " is waiting";
@@ -129,13 +181,17 @@ std::vector<std::string> summary(const core::ClusterView& cluster, const core::D
   if (evidence.competition.account && decision.outcome == core::Outcome::kWaits)
     out.push_back(past_use_text(evidence.competition));
   Prospects prospects(cluster, cluster.workload(decision.workload), evidence);
-  if (evidence.held_back && evidence.held_back->longest_limit > 0)
+  const bool advises_limit = evidence.held_back && evidence.held_back->longest_limit > 0;
+  if (advises_limit)
     out.push_back(
         prospects.fits_if(longest_limit_text(*evidence.held_back), evidence.held_back->starts));
-  for (const core::Remedy& each : evidence.remedies) {
-    if (each.enough || each.fits_when_empty || with_failed_remedies)
-      out.push_back(prospects.of_remedy(each));
-  }
+  std::vector<const core::Remedy*> remedies = useful_remedies(evidence, with_all_remedies);
+  const std::size_t useful = remedies.size();
+  if (!with_all_remedies) keep_best(kMostRemedies - (advises_limit ? 1 : 0), remedies);
+  for (const core::Remedy* each : remedies) out.push_back(prospects.of_remedy(*each));
+  if (remedies.size() < useful)
+    out.push_back("The JSON output lists these remedies and " +
+                  std::to_string(useful - remedies.size()) + " more.");
   if (evidence.preempts_in_vain)
     out.emplace_back(
         "Preemption would not help: no gangs that it may evict would make room for it.");
@@ -158,12 +214,15 @@ std::string past_use_text(const core::Competition& competition) {
     return std::to_string(std::llround(100 * share)) + " %";
   };
   const core::AccountShare& own = competition.account.value();
-  const std::vector<std::string>& ahead = competition.accounts_ahead;
-  return "Its queue has had " + percent(own.use_share) + " of the recent use, with " +
-         percent(own.weight_share) + " of the weight." +
-         (ahead.empty()
-              ? ""
-              : " " + joined_with_and(ahead) + (ahead.size() == 1 ? " goes first." : " go first."));
+  std::map<core::Precedence, std::vector<std::string>> ahead;
+  for (const auto& [name, why] : competition.accounts_ahead) ahead[why].push_back(name);
+  std::string out = "Its queue has had " + percent(own.use_share) + " of the recent use, with " +
+                    percent(own.weight_share) + " of the weight.";
+  for (const auto& [why, names] : ahead)
+    out += " " + joined_with_and(names) +
+           (names.size() == 1 ? " goes first, because it has " : " go first, because they have ") +
+           precedence_text(why, names.size() == 1) + ".";
+  return out;
 }
 
 }  // namespace tessera::output

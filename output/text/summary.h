@@ -11,9 +11,10 @@
 
 namespace tessera::output {
 
-/// Returns the cause, then the remedies, then the expected start, as one paragraph each.
+/// Returns the cause, then the remedies, then the expected start, as one paragraph each. It gives
+/// the three best remedies, unless it is asked for all that were tested.
 std::vector<std::string> summary(const core::ClusterView& cluster, const core::Decision& decision,
-                                 const core::Evidence& evidence, bool with_failed_remedies = false);
+                                 const core::Evidence& evidence, bool with_all_remedies = false);
 
 /// Returns a clause such as "2 jobs are ahead of it: job/a and ml/job/b".
 std::string rivals_text(const core::Competition& competition, const std::string& namespace_name);

@@ -53,14 +53,17 @@ class Layout {
     for (const Table::Column& column : columns_) out.push_back(column.header);
     return out;
   }
+  /// A very long cell shifts the rest of its own row, and leaves the other rows as they are.
   void widen(const std::vector<std::string>& cells) {
+    constexpr std::size_t kWidestAligned = 100;
     for (std::size_t i = 0; i < widths_.size(); ++i) {
-      widths_[i] = std::max(widths_[i], width(cells[i]));
+      if (const std::size_t own = width(cells[i]); own <= kWidestAligned)
+        widths_[i] = std::max(widths_[i], own);
     }
   }
   void append_line(const std::vector<std::string>& cells, std::string& out) const {
     for (std::size_t i = 0; i < columns_.size(); ++i) {
-      const std::size_t pad = widths_[i] - width(cells[i]);
+      const std::size_t pad = widths_[i] - std::min(widths_[i], width(cells[i]));
       const bool last = i + 1 == columns_.size();
       if (columns_[i].align == Table::Align::kRight) {
         out.append(pad, ' ').append(cells[i]);

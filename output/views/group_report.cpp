@@ -12,6 +12,7 @@
 #include "ingest/kinds/registry.h"
 #include "ingest/link/reference_check.h"
 #include "ingest/objects/job_parts.h"
+#include "ingest/objects/not_honoured.h"
 #include "topology/text/wording.h"
 
 namespace tessera::output {
@@ -150,8 +151,10 @@ GroupReport group_report(const ingest::Loaded& input, GroupForm form,
         warnings.add(about(draft, "waits for " + gang.workload.held_by));
     }
     for (const auto* phrases : {&gang.workload.not_honoured, &draft.not_honoured}) {
-      for (const std::string& phrase : *phrases)
-        warnings.add(about(draft, "not honoured by this version: " + phrase));
+      for (const std::string& phrase : *phrases) {
+        if (!ingest::depends_on_profile(phrase))
+          warnings.add(about(draft, ingest::not_honoured_text(phrase)));
+      }
     }
   }
   for (const Error& fault : input.name_faults) {

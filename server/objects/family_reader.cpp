@@ -16,6 +16,7 @@
 #include "ingest/link/expected_members.h"
 #include "ingest/link/managed_gangs.h"
 #include "ingest/objects/job_parts.h"
+#include "ingest/objects/not_honoured.h"
 #include "model/codec/record_text.h"
 #include "server/objects/canonical_text.h"
 
@@ -96,6 +97,20 @@ std::optional<ingest::ReplicaRange> replicas_of_new_status(const Object& before,
   if (a.all != b.all) return std::nullopt;
   return ingest::ReplicaRange{std::max<std::int64_t>(0, std::min(a.ready, b.ready)),
                               std::max(a.ready, b.ready)};
+}
+
+bool joins_kai_group(const ingest::PodObject& pod) {
+  return pod.of_kai && !pod.header.annotation("pod-group-name").empty();
+}
+
+/// The object was read without its family, so what its PodGroup says would seem to be lost.
+void add_not_honoured(const core::Workload& workload, bool is_in_cluster, bool joins_pod_group,
+                      Probe& out) {
+  for (const std::string& phrase :
+       is_in_cluster ? ingest::ignored_in_cluster(workload) : workload.not_honoured) {
+    if (!joins_pod_group || !ingest::is_said_by_group(phrase))
+      out.warnings.push_back({ErrorCode::kInvalidInput, ingest::not_honoured_text(phrase)});
+  }
 }
 
 }  // namespace
@@ -286,8 +301,10 @@ Probe FamilyReader::probe_member(const Object& object, bool check, const Object*
   const ObjectRead read = read_object(context_, object, check);
   take_findings(context_, out);
   out.ties = ties_of(read.header);
+  bool joins_pod_group = !context_.pods.empty() && joins_kai_group(context_.pods[0]);
   for (const ingest::JobObject& job : context_.jobs) {
     for (const ingest::PodObject& pod : ingest::grouped_templates(job)) {
+      joins_pod_group = joins_pod_group || joins_kai_group(pod);
       for (const std::uint64_t tie : ties_of(pod.header)) out.ties.push_back(tie);
     }
   }
@@ -313,13 +330,8 @@ Probe FamilyReader::probe_member(const Object& object, bool check, const Object*
       (each.message.starts_with("unknown ") ? out.unknown : out.warnings)
           .push_back(std::move(each));
   }
-  for (const Linked::Gang& gang :
-       std::span(out.alone->gangs).first(std::min<std::size_t>(1, out.alone->gangs.size()))) {
-    for (const std::string& phrase : context_.expects_pods
-                                         ? ingest::ignored_in_cluster(gang.workload)
-                                         : gang.workload.not_honoured)
-      out.warnings.push_back({ErrorCode::kInvalidInput, "not honoured by this version: " + phrase});
-  }
+  if (!out.alone->gangs.empty())
+    add_not_honoured(out.alone->gangs[0].workload, context_.expects_pods, joins_pod_group, out);
   const std::vector<Error> faults = faults_of(*out.alone);
   if (faults.empty()) return out;
   // Objects come in any order. A fault that another object could mend is only a warning.

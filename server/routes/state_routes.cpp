@@ -91,7 +91,9 @@ Routed read_usage(Call& call) {
 
 Routed read_recent_use(Call& call) {
   const auto shares = core::shares_at(*call.service.catalogue().use(), wall_time());
-  call.answer({200, output::json_line(output::recent_use_json(shares))});
+  nlohmann::ordered_json list = output::recent_use_json(shares);
+  list["warnings"] = fair_use_warnings(*call.service.catalogue().mark().basis);
+  call.answer({200, output::json_line(list)});
   return {};
 }
 

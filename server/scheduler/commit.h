@@ -33,6 +33,9 @@ struct Basis {
   std::shared_ptr<const core::Inventory> definitions;
 };
 
+/// Says where past use cannot order the queues.
+std::vector<std::string> fair_use_warnings(const Basis& basis);
+
 struct Commit {
   Rows rows;
   std::uint64_t seq = 0;          // of the last row so far

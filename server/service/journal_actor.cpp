@@ -3,7 +3,6 @@
 
 #include <utility>
 
-#include "actors/planner/evaluation/sharing.h"
 #include "actors/preemption/displacement.h"
 #include "server/http/clocks.h"
 
@@ -129,8 +128,7 @@ void JournalActor::watch_size() {
 
 void JournalActor::warn_of_settings(const Basis& basis) {
   const std::set<std::string> logged = std::exchange(setting_warnings_, {});
-  std::vector<std::string> all =
-      core::sharing_warnings(*basis.definitions, basis.settings->fair_use);
+  std::vector<std::string> all = fair_use_warnings(basis);
   if (const config::Profile* profile = basis.settings->find_profile(basis.setup.profile))
     all.push_back(core::displacement_warning(*basis.definitions, profile->protected_gpus));
   std::erase(all, "");

@@ -14,6 +14,7 @@ struct DurationCase {
   const char* again;          // duration_text() of it
 };
 const DurationCase kDurations[] = {
+    {"1d12h", 129'600'000, "36h"},
     {"0s", 0, "0s"},
     {"250ms", 250, "250ms"},
     {"90s", 90'000, "1m30s"},
@@ -29,7 +30,7 @@ const DurationCase kDurations[] = {
     {"5 m", -1, ""},
     {"-5m", -1, ""},
     {"1.5h", -1, ""},
-    {"5d", -1, ""},
+    {"5w", -1, ""},
     {"5m3", -1, ""},
 };
 

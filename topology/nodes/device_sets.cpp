@@ -6,6 +6,8 @@
 namespace tessera::topology {
 namespace {
 
+constexpr std::string_view kNoPlugin = ".no-plugin.tessera.dev", kNoDomain = "resource/";
+
 constexpr std::string_view kWholeSuffix = "_all";
 
 }  // namespace
@@ -33,6 +35,18 @@ std::string resource_phrase(Symbol resource) {
   return std::string(end == std::string_view::npos ? "" : "selected ")
       .append("devices of class ")
       .append(name.substr(0, end));
+}
+
+std::string no_plugin_label(std::string resource) {
+  if (resource.find('/') == std::string::npos) resource.insert(0, kNoDomain);
+  return resource.insert(resource.find('/'), kNoPlugin);
+}
+
+std::string resource_without_plugin(std::string_view label) {
+  const std::size_t slash = label.find('/');
+  if (slash == std::string_view::npos || !label.substr(0, slash).ends_with(kNoPlugin)) return {};
+  const std::string resource = std::string(label).erase(slash - kNoPlugin.size(), kNoPlugin.size());
+  return resource.starts_with(kNoDomain) ? resource.substr(kNoDomain.size()) : resource;
 }
 
 }  // namespace tessera::topology

@@ -26,4 +26,10 @@ Symbol whole_set_resource(Symbol set);
 /// name of any other resource.
 std::string resource_phrase(Symbol resource);
 
+/// Tessera's record of a node has this label if only resource claims can get the resource there.
+/// It is never written to a Node or a pod.
+std::string no_plugin_label(std::string resource);
+/// Returns the resource of such a label, or an empty text for any other label.
+std::string resource_without_plugin(std::string_view label);
+
 }  // namespace tessera::topology

@@ -38,8 +38,9 @@ struct Sharing {
 std::string sharing_warning(const ClusterQueueRecord& queue,
                             const std::optional<config::FairUse>& settings);
 
-/// Returns all those warnings, each with the name of its queue.
+/// Returns all those warnings, each with the name of its queue, and those about the whole block.
 std::vector<std::string> sharing_warnings(const Inventory& inventory,
-                                          const std::optional<config::FairUse>& settings);
+                                          const std::optional<config::FairUse>& settings,
+                                          const config::Profile& profile);
 
 }  // namespace tessera::core

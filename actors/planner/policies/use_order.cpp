@@ -73,6 +73,27 @@ bool outranks(const PlanContext& context, const Entrant& gang, const Entrant& ho
          accounts[static_cast<AccountId>(theirs)].priority;
 }
 
+int AccountStanding::compare_use(const AccountStanding& other) const {
+  __extension__ using Wide = __int128;
+  const Wide difference = Wide{use} * other.weight - Wide{other.use} * weight;
+  return difference > 0 ? 1 : difference < 0 ? -1 : 0;
+}
+
+AccountStanding standing_of(const PlanContext& context, AccountId id, const Entrant& gang) {
+  const Account& account = context.use->accounts()[id];
+  AccountStanding own{.use = account.weight == 0 ? 1 : context.use->use_of(id),
+                      .weight = account.weight};
+  if (account.local_queue == nullptr) {
+    own.borrows = !fits_own_quota(context, QuotaNode{id}, gang);
+    own.priority = account.priority;
+  } else if (ranks_lanes_by_priority(context, *gang.queue)) {
+    own.priority = gang.order.workload->priority;
+  }
+  if (!gang.order.recovers) return own;
+  // A recovering gang yields only to a higher priority in its own queue, and never to past use.
+  return {false, account.local_queue == nullptr ? INT64_MAX : own.priority, -1, 1};
+}
+
 UseOrder::Contest UseOrder::enter(const Entrant& gang, std::size_t number) {
   const AccountId account = account_of(*context_.definitions, *gang.queue, gang.lane);
   const Contest contest = add_seats(account, *gang.queue);
@@ -114,29 +135,16 @@ void UseOrder::mark_stale(std::uint32_t seat) {
 
 UseOrder::Bid UseOrder::bid_of(std::uint32_t seat) const {
   const Seat& own = seats_[seat];
-  Bid bid{own.bids.front().entry, seat};
-  if (seats_[own.parent].children == 1) return bid;
-  const Entrant& gang = entries_[bid.entry].first;
-  const Account& account = context_.use->accounts()[own.account];
-  bid.weight = account.weight;
-  bid.use = account.weight == 0 ? 1 : context_.use->use_of(own.account);
-  if (account.local_queue == nullptr) {
-    bid.borrows = !fits_own_quota(context_, QuotaNode{own.account}, gang);
-    bid.priority = account.priority;
-  } else if (ranks_lanes_by_priority(context_, *gang.queue)) {
-    bid.priority = gang.order.workload->priority;
-  }
-  if (!gang.order.recovers) return bid;
-  // A recovering gang yields only to a higher priority in its own queue, and never to past use.
-  return {bid.entry, seat, false, account.local_queue == nullptr ? INT64_MAX : bid.priority, -1, 1};
+  const std::uint32_t entry = own.bids.front().entry;
+  if (seats_[own.parent].children == 1) return {entry, seat};
+  return {entry, seat, standing_of(context_, own.account, entries_[entry].first)};
 }
 
 bool UseOrder::loses(const Bid& a, const Bid& b) const {
-  __extension__ using Wide = __int128;
-  if (a.borrows != b.borrows) return a.borrows;
-  if (a.priority != b.priority) return a.priority < b.priority;
-  const Wide difference = Wide{a.use} * b.weight - Wide{b.use} * a.weight;
-  if (difference != 0) return difference > 0;
+  const AccountStanding &ours = a.standing, &theirs = b.standing;
+  if (ours.borrows != theirs.borrows) return ours.borrows;
+  if (ours.priority != theirs.priority) return ours.priority < theirs.priority;
+  if (const int sign = ours.compare_use(theirs); sign != 0) return sign > 0;
   Entrant x = entries_[a.entry].first;
   const Entrant& y = entries_[b.entry].first;
   if (x.queue == y.queue && x.queue->strategy == QueueStrategy::kStrictFifo)

@@ -29,6 +29,18 @@ bool compete(const PlanContext& context, const Entrant& a, const Entrant& b);
 /// Returns true if the gang goes before the holder of a reservation, even without a reclaim.
 bool outranks(const PlanContext& context, const Entrant& gang, const Entrant& holder);
 
+/// What counts when an account is compared with its siblings.
+struct AccountStanding {
+  bool borrows = false;
+  std::int64_t priority = 0, use = 0, weight = 1;
+
+  /// The result is positive if this has had more use for its weight, and negative if less.
+  int compare_use(const AccountStanding& other) const;
+};
+
+/// `gang` is the next gang of the account, or of one below it.
+AccountStanding standing_of(const PlanContext& context, AccountId id, const Entrant& gang);
+
 class UseOrder {
  public:
   using Contest = std::uint32_t;
@@ -45,8 +57,7 @@ class UseOrder {
   static constexpr std::uint32_t kNoSeat = UINT32_MAX;
   struct Bid {
     std::uint32_t entry = 0, from = kNoSeat;
-    bool borrows = false;
-    std::int64_t priority = 0, use = 0, weight = 1;
+    AccountStanding standing = {};
   };
   struct Seat {
     AccountId account = kNoAccount;

@@ -6,6 +6,7 @@
 #include "actors/capacity/state_hash.h"
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/link/managed_gangs.h"
+#include "ingest/objects/not_honoured.h"
 #include "server/api/api_json.h"
 
 namespace tessera::kubernetes {
@@ -43,7 +44,7 @@ void ManifestWarnings::add(const core::WorkloadState& gang) {
     Entry& entry =
         entries_.try_emplace(gang.source, Entry{workload.namespace_name, workload.origin})
             .first->second;
-    if (entry.notes.emplace("not honoured by this version: " + phrase, false).second)
+    if (entry.notes.emplace(ingest::not_honoured_text(phrase), false).second)
       changed_.insert(gang.source);
   }
 }

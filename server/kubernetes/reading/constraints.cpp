@@ -9,6 +9,7 @@
 #include "ingest/objects/node_filter_reader.h"
 #include "server/api/api_json.h"
 #include "server/objects/canonical_text.h"
+#include "topology/nodes/device_sets.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -148,7 +149,7 @@ class ConstraintReader {
         return refuse_binding("a request for " + resource.str() +
                               " that only ResourceSlices offer");
       Json terms;
-      terms[0]["matchExpressions"][0] = {{"key", ingest::no_plugin_label(resource.str())},
+      terms[0]["matchExpressions"][0] = {{"key", topology::no_plugin_label(resource.str())},
                                          {"operator", "DoesNotExist"}};
       shared_ = both_terms(shared_, terms);
     }

@@ -205,8 +205,7 @@ const TextCase kTexts[] = {
      "workload namespace doesn't match ClusterQueue selector", "Misconfigured"},
     {"a cohort that is not in the input, and could lend as much",
      workload(2, 1, "", "", "namespace: team-a", "capped"), "Never Quota",
-     "x.y/gpu in flavor f: asks 2, can never get more than 1; Cohort pool-y is not in the input, "
-     "so its own quota is unknown",
+     "x.y/gpu in flavor f: asks 2, can never get more than 1",
      "couldn't assign flavors to pod set main: insufficient quota for x.y/gpu in flavor f, "
      "previously considered podsets requests (0) + current podset request (2) > maximum capacity "
      "(1)",
@@ -220,8 +219,7 @@ const TextCase kTexts[] = {
      "ExceedsMaxQuota"},
     {"a cohort above the queue's that is not in the input, and a namespace known by its name",
      workload(2, 1, "", "", "namespace: other", "named"), "Never Quota",
-     "x.y/gpu in flavor f: asks 2, can never get more than 1; Cohort pool-x is not in the input, "
-     "so its own quota is unknown",
+     "x.y/gpu in flavor f: asks 2, can never get more than 1",
      "couldn't assign flavors to pod set main: insufficient quota for x.y/gpu in flavor f, "
      "previously considered podsets requests (0) + current podset request (2) > maximum capacity "
      "(1)",

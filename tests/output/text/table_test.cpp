@@ -36,6 +36,14 @@ TEST(Table, AStreamedTableIsTheTextOfAHeldOne) {
   }
 }
 
+TEST(Table, AVeryLongCellWidensOnlyItsOwnRow) {
+  const std::string hosts(500, 'n');
+  Table table(kColumns);
+  table.add({hosts, "1", "x"});
+  table.add({"short", "2", "y"});
+  EXPECT_EQ(table.text(), "NAME   PODS  NODE\n" + hosts + "     1  x\nshort     2  y\n");
+}
+
 TEST(Table, WidthsCountCharactersAndAnEmptyCellIsADash) {
   Table table(kColumns);
   table.add({"\xC3\xA9", "1", ""});

@@ -227,8 +227,8 @@ TEST_F(ServedUse, AnExplanationNamesTheShareAndWhoGoesFirst) {
   server::Survey survey(catalogue->state(true), now);
   EXPECT_THAT(
       survey.explain("default/job-j1", false, now).value(),
-      testing::HasSubstr(
-          "had 100 % of the recent use, with 20 % of the weight. default/q101 goes first.\n"));
+      testing::HasSubstr("had 100 % of the recent use, with 20 % of the weight. default/q101 goes "
+                         "first, because it has less recent use for its weight.\n"));
   const auto told = nlohmann::json::parse(survey.explain("default/job-j1", true, now).value());
   EXPECT_EQ(told["position"], 2);
   EXPECT_EQ(told["fairUse"]["recentUse"], 8);

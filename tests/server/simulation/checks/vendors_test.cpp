@@ -42,7 +42,7 @@ TEST_F(ClaimedDevices, ASelectorOutsideTheSubsetReachesTheJobAsOneEvent) {
   fail_over();
   run(20);
   const std::string all = events("train");
-  EXPECT_THAT(all, HasSubstr("ManifestWarning: not honoured by this version: a CEL term outside"));
+  EXPECT_THAT(all, HasSubstr("ManifestWarning: not honoured: a CEL term outside"));
   EXPECT_EQ(all.find("a CEL term"), all.rfind("a CEL term")) << all;
 }
 
