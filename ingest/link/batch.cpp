@@ -42,16 +42,6 @@ void sort_cluster(core::Inventory& inventory) {
             });
 }
 
-void add_implicit_cohorts(core::Inventory& inventory) {
-  std::set<std::string> names;
-  for (const core::ClusterQueueRecord& each : inventory.cluster_queues) names.insert(each.cohort);
-  for (const core::CohortRecord& each : inventory.cohorts) names.insert(each.parent);
-  for (const core::CohortRecord& each : inventory.cohorts) names.erase(each.name);
-  names.erase("");
-  for (const std::string& name : names) inventory.cohorts.emplace_back().name = name;
-  sort_by_name(inventory.cohorts);
-}
-
 void Batch::settle_cluster(const Cluster& cluster) {
   context_.inventory.has_queues = cluster.has_queues;
   context_.inventory.has_flavors = cluster.has_flavors;

@@ -41,8 +41,5 @@ class Batch {
 
 /// Nodes and definitions, by name.
 void sort_cluster(core::Inventory& inventory);
-/// A file may just lack a Cohort, but in a cluster a cohort without an object has no quota of its
-/// own. This adds an empty record for each such cohort.
-void add_implicit_cohorts(core::Inventory& inventory);
 
 }  // namespace tessera::live

@@ -11,6 +11,7 @@ std::string_view page_icon_svg();
 std::string_view page_page_css();
 std::string_view page_dom_js();
 std::string_view page_main_js();
+std::string_view page_painter_js();
 std::string_view page_queues_js();
 std::string_view page_racks_js();
 std::string_view page_details_js();
@@ -31,6 +32,7 @@ std::optional<PageFile> page_file(std::string_view name) {
       {"page.css", {kStyle, embedded::page_page_css()}},
       {"dom.js", {kScript, embedded::page_dom_js()}},
       {"main.js", {kScript, embedded::page_main_js()}},
+      {"painter.js", {kScript, embedded::page_painter_js()}},
       {"queues.js", {kScript, embedded::page_queues_js()}},
       {"details.js", {kScript, embedded::page_details_js()}},
       {"requests.js", {kScript, embedded::page_requests_js()}},

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <unordered_map>
 
 #include "ingest/fields/timestamp.h"
 #include "output/text/node_summary.h"
@@ -52,6 +53,10 @@ class MapWriter {
     }
     out["totals"] = {{"hosts", hosts}, {"racks", racks.size()}};
     add_figures(all, out["totals"]);
+    out["totals"]["queues"] = hosts_by_queue(racks);
+    out["queues"] = Json::array();
+    const Json everywhere = hosts_by_queue(within(racks_, nullptr));
+    for (const auto& each : everywhere.items()) out["queues"].push_back(each.key());
     if (scope.only_unhealthy) out["unhealthy"] = unhealthy_hosts(racks);
     const bool with_hosts = hosts <= kMostHostsShown || racks.size() == 1;
     std::size_t shown = racks_;
@@ -80,6 +85,20 @@ class MapWriter {
              return cluster_.nodes()[index(census_.hosts[host].node)].hostname().view().find(
                         scope.search) != std::string_view::npos;
            });
+  }
+
+  /// Returns a map from the name of each queue to the hosts that its gangs hold, sorted by name.
+  Json hosts_by_queue(const std::vector<const Domain*>& domains) const {
+    std::unordered_map<topology::Symbol, std::int64_t> counts;
+    for (const Domain* domain : domains) {
+      for (const std::size_t position : domain->hosts) {
+        const HostUse& use = uses_[index(census_.hosts[position].node)];
+        if (use.workload != HostUse::kNobody) ++counts[use.queue];
+      }
+    }
+    std::map<std::string, std::int64_t> by_name;
+    for (const auto& [queue, hosts] : counts) by_name.emplace(queue.str(), hosts);
+    return by_name;
   }
 
   Json unhealthy_hosts(const std::vector<const Domain*>& racks) const {
@@ -159,6 +178,7 @@ class MapWriter {
       }
       out["unhealthyHosts"] = unhealthy;
       out["reservedHosts"] = reserved;
+      if (!with_hosts) out["queues"] = hosts_by_queue({domain});
     }
     return all;
   }
@@ -177,6 +197,7 @@ class MapWriter {
     if (use.workload != HostUse::kNobody) {
       out["workload"] = cluster_.workload(use.workload).key();
       out["origin"] = cluster_.workload(use.workload).origin.display();
+      out["queue"] = use.queue.str();
     }
     if (use.several) out["several"] = true;
     return out;

@@ -347,6 +347,14 @@ std::vector<std::pair<std::string, std::string>> labels_of(
   return labels;
 }
 
+std::string holding_queue(const core::ClusterView& cluster, const core::Workload& workload) {
+  if (!workload.status.admission) return workload.queue;
+  const std::string& name = workload.status.admission->cluster_queue;
+  const core::ClusterQueueRecord* queue = cluster.cluster_queue(name);
+  return queue != nullptr && queue->shares_by_use ? workload.namespace_name + "/" + workload.queue
+                                                  : name;
+}
+
 }  // namespace
 
 Shape own_shape(std::span<const NodeRecord> nodes) {
@@ -442,11 +450,20 @@ std::vector<HostUse> host_uses(const core::ClusterView& cluster) {
       break;
     }
   }
+  std::size_t last = HostUse::kNobody;
+  topology::Symbol queue;
   for (const core::Holding& holding : cluster.holdings()) {
+    if (std::exchange(last, holding.workload) != holding.workload)
+      queue = topology::Symbol(holding_queue(cluster, cluster.workload(last)));
     for (const topology::NodeId node : cells.nodes(holding.cell)) {
       HostUse& use = uses[index(node)];
-      if (use.workload == HostUse::kNobody) use.workload = holding.workload;
-      use.several = use.several || use.workload != holding.workload;
+      const bool is_first = use.workload == HostUse::kNobody;
+      use.several = use.several || (!is_first && use.workload != holding.workload);
+      // A shared host counts for one queue, which must not depend on the order of the holdings.
+      if (is_first || queue.view() < use.queue.view()) {
+        use.workload = holding.workload;
+        use.queue = queue;
+      }
     }
   }
   return uses;

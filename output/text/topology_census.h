@@ -94,8 +94,10 @@ struct HostUse {
 
   Health health = Health::kHealthy;
   Hold hold = Hold::kNone;
-  std::size_t workload = kNobody;  // the first that holds it, as Decision::workload
+  std::size_t workload = kNobody;  // one that holds it, as Decision::workload
   bool several = false;
+  /// This is the queue of that workload. It names the LocalQueue if those compete by past use.
+  topology::Symbol queue = {};
 };
 /// By topology::NodeId.
 std::vector<HostUse> host_uses(const core::ClusterView& cluster);

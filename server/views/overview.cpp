@@ -64,7 +64,9 @@ api::Answer<Overview::Json> Overview::answer(const RosterQuery& query) {
   catch_up(roster_ ? std::optional(roster_->seq()) : std::nullopt, [&] {
     ClusterState state = catalogue_.state(false);
     const Summaries reasons = reasons_in(state);
-    roster_.emplace(std::move(state), reasons);
+    const QueuePositions positions =
+        any_waits(state) ? survey_.as_it_is()->positions() : QueuePositions();
+    roster_.emplace(std::move(state), reasons, positions);
   });
   return roster_->workloads(query).map([&](Json list) {
     std::uint64_t seq = roster_->seq();
@@ -91,6 +93,7 @@ api::Answer<Overview::Json> Overview::answer(OverviewQuestion::Queues) {
   Json out = *queues_;
   out["accounts"] =
       output::recent_use_json(core::shares_at(*catalogue_.use(), wall_time()))["items"];
+  out["warnings"] = fair_use_warnings(*catalogue_.mark().basis);
   return out;
 }
 

@@ -13,7 +13,8 @@
 
 namespace tessera::server {
 
-Roster::Roster(ClusterState state, const Summaries& reasons) : state_(std::move(state)) {
+Roster::Roster(ClusterState state, const Summaries& reasons, const QueuePositions& positions)
+    : state_(std::move(state)) {
   rows_.reserve(state_.gangs.size());
   for (const live::GangPtr& gang : state_.gangs) {
     const core::Workload& workload = *gang->workload;
@@ -24,6 +25,8 @@ Roster::Roster(ClusterState state, const Summaries& reasons) : state_(std::move(
       if (found->second.never_fits) row.result = "Never";
       row.reason = core::reason_name(found->second.reason);
     }
+    if (const auto found = positions.find(row.key); gang->waits() && found != positions.end())
+      row.turn = found->second;
     row.words = workload.namespace_name;
     for (const std::string& each :
          {workload.origin.display(), workload.queue, row.result, row.reason})
@@ -37,10 +40,11 @@ Roster::Less Roster::order_by(const std::string& field) {
   const auto by = [](auto key) -> Less {
     return [key](const Row& a, const Row& b) { return key(a) < key(b); };
   };
-  if (field.empty()) {
+  if (field.empty() || field == "position") {
     return by([](const Row& row) {
       const core::WorkloadState& gang = *row.gang;
-      return std::tuple(!gang.waits(), gang.finished(), -gang.workload->priority,
+      return std::tuple(!gang.waits(), gang.finished(), row.turn.position == 0, row.turn.position,
+                        gang.starts_at == INT64_MIN, -gang.workload->priority,
                         gang.workload->created);
     });
   }
@@ -78,6 +82,8 @@ nlohmann::ordered_json Roster::item_of(const Row& row) {
                              {"placedPods", gang.admission ? gang.admission->pods() : 0},
                              {"gpus", row.gpus},
                              {"priority", workload.priority}};
+  if (row.turn.position > 0)
+    out.update({{"position", row.turn.position}, {"queueLength", row.turn.queue_length}});
   if (workload.created != INT64_MIN) out["created"] = ingest::timestamp_text(workload.created);
   out["since"] = ingest::timestamp_text(gang.since);
   if (gang.starts_at != INT64_MIN) out["startsAt"] = ingest::timestamp_text(gang.starts_at);
@@ -90,8 +96,9 @@ nlohmann::ordered_json Roster::item_of(const Row& row) {
 api::Answer<nlohmann::ordered_json> Roster::workloads(const RosterQuery& query) const {
   const Less less = order_by(query.sort);
   if (!less)
-    return api::refuse(
-        400, "sort must be name, queue, result, reason, pods, gpus, priority, created or waited");
+    return api::refuse(400,
+                       "sort must be position, name, queue, result, reason, pods, gpus, priority, "
+                       "created or waited");
   constexpr std::size_t kMostWords = 16;
   std::istringstream search(lower_case(query.search));
   const std::vector words(std::istream_iterator<std::string>(search), {});

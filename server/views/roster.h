@@ -14,7 +14,7 @@ struct RosterQuery {
   std::string key;     // "namespace/name"
   std::string search;  // words that must all occur
   std::string queue, result;
-  std::string sort;  // a field of an item; empty: those that wait first, then by priority and age
+  std::string sort;  // This is a field of an item, and by default the position.
   bool descending = false;
   std::uint64_t offset = 0, limit = 0;
 };
@@ -22,7 +22,7 @@ struct RosterQuery {
 class Roster {
  public:
   /// The state needs no nodes and no pods.
-  Roster(ClusterState state, const Summaries& reasons);
+  Roster(ClusterState state, const Summaries& reasons, const QueuePositions& positions);
 
   std::uint64_t seq() const { return state_.seq; }
   /// 400 if it cannot sort that way.
@@ -34,6 +34,7 @@ class Roster {
     std::string key, result, reason;
     std::string words;  // in lower case
     std::int64_t pods = 0, gpus = 0;
+    core::QueuePosition turn = {};
   };
   using Less = std::function<bool(const Row&, const Row&)>;
   /// Empty: there is no such field.

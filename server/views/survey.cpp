@@ -36,7 +36,6 @@ core::Workload workload_of(const core::WorkloadState& gang, std::int64_t now) {
 /// Its workloads are the gangs of the state, in their order.
 core::Inventory inventory_of(const ClusterState& state, std::int64_t now) {
   core::Inventory inventory = *state.basis->definitions;
-  if (state.basis->setup.role != ClusterRole::kNone) live::add_implicit_cohorts(inventory);
   inventory.nodes.reserve(state.nodes.size());
   for (const auto& node : state.nodes) inventory.nodes.push_back(*node);
   inventory.pods.pointers() = state.pods;
@@ -97,7 +96,18 @@ output::WaitRecord wait_record(const core::WorkloadState& gang, const config::Pr
     record.message += "; other pods keep it away from some nodes";
   return record;
 }
-/// Of a gang that is not planned.
+
+/// Returns null unless a lost node keeps the gang from running.
+const char* repair_state(const core::WorkloadState& gang, const config::Profile& profile) {
+  if (gang.finished()) return nullptr;
+  if (gang.lost_node && gang.workload->has_protected_size(profile.protected_gpus))
+    return "Recovering";
+  const bool lacks_nodes =
+      gang.admission && (gang.admission->has_open_slots() || !live::lost_hosts(gang).empty());
+  return lacks_nodes ? "Damaged" : nullptr;
+}
+
+/// Returns the status text for a gang that is not waiting to be scheduled.
 std::string held_text(const core::OfflineScheduler& engine, std::size_t position, bool json) {
   const core::Workload& workload = engine.workload(position);
   const std::string message = output::state_text(engine.inventory(), position, true);
@@ -113,9 +123,13 @@ struct Survey::Planned {
   Planned(const ClusterState& state, std::int64_t now)
       : inventory(std::make_shared<core::LiveInventory>(inventory_of(state, now))),
         engine(inventory, options_of(state, now)) {
-    for (std::size_t i = 0; i < state.gangs.size(); ++i) {
-      if (state.gangs[i]->waits()) waiting.emplace(i, state.gangs[i]);
-    }
+    for (std::size_t i = 0; i < state.gangs.size(); ++i) add(i, state.gangs[i]);
+  }
+
+  void add(std::size_t position, const live::GangPtr& gang) {
+    if (gang->waits()) waiting.emplace(position, gang);
+    if (repair_state(*gang, engine.profile()) != nullptr)
+      in_repair.emplace(gang->workload->key(), gang);
   }
 
   /// Plans that gang, or all that wait. The last plan stays if it has the answer.
@@ -176,6 +190,8 @@ struct Survey::Planned {
   std::shared_ptr<core::LiveInventory> inventory;
   core::OfflineScheduler engine;
   std::map<std::size_t, live::GangPtr> waiting;  // by position
+  /// The keys are names, because a test of a remedy gives admitted gangs new positions.
+  std::map<std::string, live::GangPtr> in_repair;
   std::vector<core::Decision> decisions;
   bool has_all = false;  // `decisions` are those of all waiting gangs
   KeptCensus censuses{engine};
@@ -208,6 +224,7 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
   }
   for (const auto& [key, gang] : changes.gangs) {
     if (positions.contains(key)) planned_->waiting.erase(positions.at(key));
+    planned_->in_repair.erase(key);
     records.workloads[key] = gang ? std::optional(workload_of(*gang, now)) : std::nullopt;
   }
   for (const auto& [key, pod] : changes.pods)
@@ -215,7 +232,7 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
   if (!planned_->engine.follow(records)) return false;
   planned_->engine.suppose_use(changes.use);
   for (const auto& [key, gang] : changes.gangs) {
-    if (gang && gang->waits()) planned_->waiting.emplace(positions.at(key), gang);
+    if (gang) planned_->add(positions.at(key), gang);
   }
   planned_->decisions.clear();
   planned_->has_all = planned_->has_censuses = planned_->is_counted = false;
@@ -267,7 +284,14 @@ void Survey::count_hosts() {
 std::optional<nlohmann::ordered_json> Survey::map(const output::MapScope& scope) {
   count_hosts();
   auto map = output::map_json(planned_->engine, planned_->censuses.all(), planned_->uses, scope);
-  if (map) (*map)["waitingWorkloads"] = planned_->waiting.size();
+  if (!map) return map;
+  (*map)["waitingWorkloads"] = planned_->waiting.size();
+  nlohmann::ordered_json& repairs = (*map)["repairs"] = nlohmann::ordered_json::array();
+  for (const auto& [key, gang] : planned_->in_repair) {
+    repairs.push_back({{"workload", key},
+                       {"origin", gang->workload->origin.display()},
+                       {"state", repair_state(*gang, planned_->engine.profile())}});
+  }
   return map;
 }
 
@@ -295,6 +319,17 @@ Summaries Survey::reasons() {
   for (const core::Decision& decision : planned_->decisions) {
     if (const auto summary = planned_->summary_of(decision))
       out.emplace(planned_->engine.workload(decision.workload).key(), *summary);
+  }
+  return out;
+}
+
+QueuePositions Survey::positions() {
+  planned_->plan(std::nullopt);
+  const std::vector<std::size_t> waiting = planned_->backlog();
+  const std::vector<core::QueuePosition> all = planned_->engine.positions(waiting);
+  QueuePositions out;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (all[i].position > 0) out.emplace(planned_->engine.workload(waiting[i]).key(), all[i]);
   }
   return out;
 }

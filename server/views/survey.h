@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/explain/evidence.h"
 #include "output/json/map_json.h"
 #include "server/api/api_error.h"
 #include "server/views/summary.h"
@@ -28,6 +29,8 @@ struct FreeRoom {
   std::int64_t slots = 0;                     // hosts that can take such a pod
   std::array<std::int64_t, 4> segments = {};  // of output::kSegments hosts that can start
 };
+
+using QueuePositions = std::map<std::string, core::QueuePosition>;
 
 struct DrainQuestion {
   std::vector<std::string> objects;  // Each is NODE or LEVEL/DOMAIN.
@@ -51,6 +54,8 @@ class Survey {
   nlohmann::ordered_json brief_explanation(const std::string& key);
   /// Returns the summaries of all waiting gangs, without their texts.
   Summaries reasons();
+  /// Returns the position of each waiting gang in its queue, by its key.
+  QueuePositions positions();
   std::vector<FreeRoom> free_room();
   /// As drain_preview(). With `evict`, this must be the only use of the survey.
   api::Answer<std::string> preview_drain(const DrainQuestion& question);

@@ -186,11 +186,32 @@ class Page(unittest.TestCase):
             each["metadata"]["namespace"] = queue["metadata"].get("namespace", "default")
             self.server.apply(each)
         self.open("queues")
-        self.shows("1 Quota", "td")
+        self.shows("1 for quota", "td")
         cohort, first = texts(self.browser, "td")[:10], texts(self.browser, "td")[10:20]
         self.assertEqual(cohort[1:7], ["Cohort", "144", "80", "", "0", "2"])
         self.assertEqual(first[1:7] + first[8:9], ["ClusterQueue", "72", "80", "", "8", "2", "72"])
         self.assertTrue(texts(self.browser, "canvas[width]"))
+
+    def test_the_page_says_who_is_next_and_who_has_the_racks(self):
+        cluster = tessera("generate", "cluster", "--racks", "2", "--queues", "2")
+        self.serve().run("apply", "-f", "-", text=cluster)
+        for name, size, team in (("a", 18, 0), ("b", 10, 1), ("c", 18, 0), ("d", 17, 0)):
+            made = job(name, size, f"team-{team}", activeDeadlineSeconds=259200)
+            made["metadata"]["namespace"] = "default"
+            made["metadata"]["creationTimestamp"] = f"2026-01-01T00:00:{ord(name) - 90:02}Z"
+            self.server.apply(made)
+        self.open("racks")
+        self.shows("team-0 18 hosts", ".legend li")
+        self.shows("team-1 10 hosts", ".legend li")
+        self.open("workloads")
+        until(lambda: texts(self.browser, "td:first-child") == ["1 of 2", "2 of 2", "", ""])
+        self.assertEqual(texts(self.browser, "td a")[:2], ["job/c", "job/d"])
+        self.click("job/c")
+        self.shows("3 days", ".facts dd")
+        self.server.run("delete", "node", "gb-r00000-n00")
+        self.open("racks")
+        self.shows("job/a is damaged", "p")
+        self.assertEqual(len(texts(self.browser, ".hosts .damaged")), 17)
 
     def test_markup_in_names_stays_text(self):
         markup = "<img src=x onerror=alert(1)>"

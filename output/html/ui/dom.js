@@ -86,6 +86,15 @@ export const count = (value) => numbers.format(value);
 /** @type {(value: number, noun: string) => string} */
 export const counted = (value, noun) => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
 
+/** Returns the two largest units, as in "3 days" or "1 hour 30 minutes".
+ * @type {(seconds: number) => string} */
+export function duration(seconds) {
+  const amounts = [Math.floor(seconds / 86400), Math.floor(seconds / 3600) % 24, Math.floor(seconds / 60) % 60, seconds % 60];
+  const first = amounts.findIndex((amount) => amount > 0);
+  const parts = ["day", "hour", "minute", "second"].map((unit, i) => i <= first + 1 && amounts[i] > 0 && counted(amounts[i], unit));
+  return parts.filter(Boolean).join(" ") || "0 seconds";
+}
+
 /** @type {(time: string | undefined) => string} */
 export const localTime = (time) =>
   time ? new Date(time).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" }) : "";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The tree of cohorts and queues, as a table and as a plot of GPUs.
-import { address, count, element, fill, link, meter, table } from "./dom.js";
+import { address, count, counted, element, fill, link, meter, table } from "./dom.js";
 
 const GPU = "nvidia.com/gpu", MOST_BARS = 20;
 /** @type {Record<string, number | undefined>} */
@@ -8,8 +8,18 @@ const SUFFIXES = {
   m: 1e-3, k: 1e3, M: 1e6, G: 1e9, T: 1e12, P: 1e15, E: 1e18, Ki: 2 ** 10, Mi: 2 ** 20, Gi: 2 ** 30, Ti: 2 ** 40, Pi: 2 ** 50, Ei: 2 ** 60,
 };
 
+/** These words follow the number of the workloads that wait for a reason.
+ * @type {Record<string, string | undefined>} */
+const WAITING_FOR = {
+  Quota: "for quota", QuotaParent: "for lent quota", TopologyFit: "for room", Fragmented: "for room in one domain",
+  NodeHealth: "for healthy nodes", Reserved: "behind a reservation", BehindHead: "behind the head", Preempting: "for evictions",
+  Patience: "before preempting", Gated: "at a gate", Backoff: "to be retried", MinMembers: "for their pods", "": "for their turn",
+};
+
 /** @type {Chart | undefined} */
 let chart;
+/** The queues whose list of resources is open, so that it stays open when the view is drawn again. */
+const unfolded = new Set();
 
 /** Returns the value of a Kubernetes quantity.
  * @type {(quantity: string | undefined) => number} */
@@ -42,15 +52,26 @@ function indented(depth, name) {
   return label;
 }
 
-/** @type {(accounts: Account[]) => HTMLElement[]} */
-function recentUse(accounts) {
+/** @type {(queue: Queue) => import("./dom.js").Child} */
+function resources({ kind, name, quotas }) {
+  if (quotas.every(({ resource }) => resource === GPU) && quotas.length <= 1) return false;
+  const key = `${kind} ${name}`;
+  const made = element("details", { class: "folded faint" },
+    element("summary", { "data-focus": key }, counted(quotas.length, "quota")), ...quotas.map((each) => element("div", {}, quotaText(each))));
+  made.open = unfolded.has(key);
+  made.addEventListener("toggle", () => (made.open ? unfolded.add(key) : unfolded.delete(key)));
+  return made;
+}
+
+/** @type {(accounts: Account[], warnings: string[]) => HTMLElement[]} */
+function recentUse(accounts, warnings) {
   if (accounts.length === 0) return [];
   /** @type {(share: number) => string} */
   const percent = (share) => `${Math.round(100 * share)} %`;
   const columns = ["Name", "Kind", "Weight", "Share of weight", "Recent use", "Share of use", "GPU-hours"].map((head, i) => ({ head, number: i > 1 }));
   const rows = accounts.map((each) => [indented(each.depth, each.name), each.kind, String(each.weight), percent(each.weightShare),
     String(Number(each.recentUse.toPrecision(3))), percent(each.useShare), count(Math.round(each.gpuHours))]);
-  return [element("h2", {}, "Recent use among siblings"), table(columns, rows)];
+  return [element("h2", {}, "Recent use among siblings"), ...warnings.map((each) => element("p", { class: "bad" }, `${each}.`)), table(columns, rows)];
 }
 
 /** @type {(queue: Queue, isLeaf: boolean) => import("./dom.js").Child[]} */
@@ -58,7 +79,6 @@ function row(queue, isLeaf) {
   const { name, kind, depth, admitted, pending, waitingGpus, quotas } = queue;
   const label = indented(depth, isLeaf && name ? link(address("workloads", { queue: name }), name) : element("b", {}, nameOf(queue)));
   const hasQuota = quotas.some(({ resource, nominal }) => resource === GPU && nominal);
-  const onlyGpus = quotas.length === 1 && quotas[0].resource === GPU;
   return [
     label,
     kind,
@@ -67,9 +87,9 @@ function row(queue, isLeaf) {
     hasQuota && meter(gpus(queue, "used"), gpus(queue, "nominal")),
     hasQuota ? count(gpus(queue, "borrowed")) : "-",
     count(admitted),
-    Object.entries(pending).map(([reason, number]) => `${count(number)} ${reason}`).join(", ") || "-",
+    Object.entries(pending).map(([reason, number]) => `${count(number)} ${WAITING_FOR[reason] ?? `with the reason ${reason}`}`).join(", ") || "-",
     count(waitingGpus),
-    element("div", { class: "faint" }, ...(onlyGpus ? [] : quotas).map((each) => element("div", {}, quotaText(each)))),
+    resources(queue),
   ];
 }
 
@@ -92,7 +112,7 @@ export const queues = {
   path: "-/queues",
   sent: [],
   title: () => "Queues",
-  draw({ items, accounts }, _, into) {
+  draw({ items, accounts, warnings }, _, into) {
     chart?.destroy();
     chart = undefined;
     const title = element("h1", {}, "Queues");
@@ -107,7 +127,7 @@ export const queues = {
     const canvas = element("canvas", { role: "img", "aria-label": "GPUs by queue, as in the table" });
     const frame = element("div", {}, canvas);
     frame.style.height = `${6 + 1.8 * busiest.length}rem`;
-    fill(into, title, table(columns, items.map((each, i) => row(each, isLeaf(each, i)))), ...recentUse(accounts),
+    fill(into, title, table(columns, items.map((each, i) => row(each, isLeaf(each, i)))), ...recentUse(accounts, warnings),
       element("h2", {}, busiest.length < MOST_BARS ? "GPUs by queue" : `GPUs of the ${MOST_BARS} busiest queues`),
       element("div", { class: "plots" }, frame));
     chart = plot(busiest, canvas);

@@ -7,20 +7,25 @@ interface Host {
   name: string; devices: number; used: number;
   health: "Healthy" | "Degraded" | "Cordoned" | "Down";
   hold?: "Reserved" | "Spare" | "Exclusive"; reservedFor?: string;
-  workload?: string; origin?: string; several?: boolean;
+  workload?: string; origin?: string; queue?: string; several?: boolean;
 }
 interface Figures { usableHosts: number; devices: number; free: number; segments: number[] }
-interface Domain extends Figures { name: string; shortName?: string; parent?: string; unhealthyHosts: number; reservedHosts: number; hosts?: Host[] }
+interface Domain extends Figures {
+  name: string; shortName?: string; parent?: string; unhealthyHosts: number; reservedHosts: number;
+  hosts?: Host[]; queues?: Record<string, number>;
+}
+interface Repair { workload: string; origin: string; state: "Damaged" | "Recovering" }
 interface ClusterMap extends Answer {
   flavors: string[]; flavor?: string; device?: string; level?: string; parentLevel?: string; hostsOutside?: number;
-  totals?: Figures & { hosts: number; racks: number };
+  totals?: Figures & { hosts: number; racks: number; queues: Record<string, number> };
+  queues?: string[]; repairs: Repair[];
   waitingWorkloads: number; unhealthy?: (Host & { rack: string })[];
   reservations: { workload: string; origin: string; start: string }[];
   domains: Domain[];
 }
 
 interface Explanation {
-  unit?: string; position?: number; queueLength?: number;
+  unit?: string;
   sentences: { summary?: string[]; asks: string[] };
   reservation?: { holder: string; origin: string };
   levels?: {
@@ -34,7 +39,7 @@ interface Explanation {
 }
 interface Workload {
   workload: string; namespace: string; origin: string; queue: string; clusterQueue: string; result: string; reason: string;
-  pods: number; placedPods: number; gpus: number; priority: number;
+  pods: number; placedPods: number; gpus: number; priority: number; position?: number; queueLength?: number;
   since: string; created?: string; startsAt?: string; limitSeconds?: number; evictedBy?: string; message?: string; hosts?: string;
   explanation?: Explanation;
 }
@@ -50,7 +55,7 @@ interface Queue {
 interface Account {
   kind: string; name: string; depth: number; weight: number; weightShare: number; recentUse: number; useShare: number; gpuHours: number;
 }
-interface QueueTree extends Answer { items: Queue[]; accounts: Account[] }
+interface QueueTree extends Answer { items: Queue[]; accounts: Account[]; warnings: string[] }
 
 /** One of the page's views. Its parameters are those of the address, after the question mark. */
 interface View<Data = Answer> {

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // The table of workloads, and one workload with its explanation.
-import { address, choices, count, counted, definitions, element, fill, link, localTime, table, workloadLink } from "./dom.js";
+import { address, choices, count, counted, definitions, duration, element, fill, link, localTime, table, workloadLink } from "./dom.js";
 import { details } from "./details.js";
 
-const PAGE = 100;
+const PAGE = 100, MOST_BLOCKERS = 5;
 
 /** @type {{head: string, sort?: string, number?: boolean, cell: (item: Workload) => Node | string}[]} */
 const COLUMNS = [
-  { head: "Namespace", cell: (item) => item.namespace },
+  { head: "Position", sort: "position", number: true, cell: position },
   { head: "Workload", sort: "name", cell: (item) => workloadLink(item.workload, item.origin) },
   { head: "Queue", sort: "queue", cell: (item) => item.queue },
+  { head: "Namespace", cell: (item) => item.namespace },
   { head: "Result", sort: "result", cell: result },
   { head: "Reason", sort: "reason", cell: (item) => item.reason },
   { head: "Pods", sort: "pods", number: true, cell: (item) => `${count(item.placedPods)}/${count(item.pods)}` },
@@ -19,15 +20,20 @@ const COLUMNS = [
   { head: "Starts by", cell: (item) => localTime(item.startsAt) },
 ];
 
+/** @type {(item: Workload) => Node | string} */
+function position({ position: turn, queueLength = 0, clusterQueue }) {
+  if (!turn) return "";
+  return element("span", { title: clusterQueue && `in ${clusterQueue}` },
+    element(turn === 1 ? "b" : "span", {}, count(turn)), element("span", { class: "faint" }, ` of ${count(queueLength)}`));
+}
+
 /** Returns the time from its creation until now, or until its admission.
  * @type {(item: Workload) => string} */
 function waited({ created, since, placedPods, result: state }) {
   if (!created || state === "Finished") return "";
   const end = placedPods > 0 || state === "Running" ? Date.parse(since) : Date.now();
-  const minutes = Math.max(0, Math.floor((end - Date.parse(created)) / 60_000));
-  const hours = Math.floor(minutes / 60);
-  if (hours >= 24) return `${Math.floor(hours / 24)}d${hours % 24}h`;
-  return hours > 0 ? `${hours}h${minutes % 60}m` : `${minutes}m`;
+  const minutes = Math.floor((end - Date.parse(created)) / 60_000);
+  return minutes > 0 ? duration(60 * minutes) : "under a minute";
 }
 
 /** @type {(item: Workload) => HTMLElement} */
@@ -40,7 +46,7 @@ function heads(columns, parameters) {
   const descending = parameters.get("descending") === "true";
   return columns.map(({ head, sort, number }) => {
     if (!sort) return { head, number };
-    const chosen = parameters.get("sort") === sort;
+    const chosen = (parameters.get("sort") ?? "position") === sort;
     const href = address("workloads", { sort, descending: chosen && !descending ? "true" : "", offset: "" }, parameters);
     const text = chosen ? `${head} ${descending ? "\u2193" : "\u2191"}` : head;
     const sorted = chosen ? (descending ? "descending" : "ascending") : undefined;
@@ -71,7 +77,8 @@ export const workloads = {
       element("a", { href: address("workloads", { offset: String(first || "") }, parameters), "data-focus": text }, text);
     fill(into,
       element("div", { class: "bar" }, choices("Result", filters)),
-      items.length > 0 && table(heads(columns, parameters), items.map((item) => columns.map(({ cell }) => cell(item)))),
+      items.length > 0 && element("div", { class: "listing" },
+        table(heads(columns, parameters), items.map((item) => columns.map(({ cell }) => cell(item))))),
       element("div", { class: "bar" },
         items.length > 0 ? `${count(offset + 1)} to ${count(offset + items.length)} of ${count(matched)}` : "No workload matches.",
         offset > 0 && page("Previous", Math.max(0, offset - PAGE)),
@@ -100,13 +107,13 @@ function levelTable({ levels = [], unit = "pod" }) {
 
 /** @type {(explanation: Explanation) => import("./dom.js").Child[]} */
 function explained(explanation) {
-  const { sentences, reservation, levels = [], blockedBy = [], blockedByCount, leftOut = [], waitsFor = [] } = explanation;
+  const { sentences, reservation, levels = [], blockedBy = [], blockedByCount = blockedBy.length, leftOut = [], waitsFor = [] } = explanation;
   const inTheWay = [
     ...(reservation ? [[workloadLink(reservation.holder, reservation.origin), " has reserved the hosts"]] : []),
     ...waitsFor.map((key) => [workloadLink(key), " is being evicted"]),
-    ...blockedBy.map(({ workload: key, origin, pods, domainName }) =>
+    ...blockedBy.slice(0, MOST_BLOCKERS).map(({ workload: key, origin, pods, domainName }) =>
       [workloadLink(key, origin), ` has ${counted(pods, "pod")}${domainName ? ` in ${domainName}` : ""}`]),
-    ...(blockedByCount ? [[`and ${count(blockedByCount - blockedBy.length)} more`]] : []),
+    ...(blockedByCount > MOST_BLOCKERS ? [[`and ${count(blockedByCount - MOST_BLOCKERS)} more`]] : []),
   ];
   return [
     sentences.summary && section("Why it waits", ...sentences.summary.map((each) => element("p", {}, each))),
@@ -132,14 +139,14 @@ export const workload = {
       definitions("facts", [
         ["Result", result(item)],
         ["Reason", item.reason],
-        ["Position", item.explanation?.position !== undefined && `${item.explanation.position} of ${item.explanation.queueLength} in its queue`],
+        ["Position", item.position !== undefined && `${count(item.position)} of ${count(item.queueLength ?? 0)} in its queue`],
         ["Detail", !item.explanation && item.message],
         ["Queue", item.queue !== item.clusterQueue && item.queue],
         [item.queue && item.queue !== item.clusterQueue ? "ClusterQueue" : "Queue",
           item.clusterQueue && link(address("workloads", { queue: item.clusterQueue }), item.clusterQueue)],
         ["Size", `${count(item.placedPods)} of ${counted(item.pods, "pod")} placed, ${counted(item.gpus, "GPU")} in all`],
         ["Priority", String(item.priority)],
-        ["Limit", item.limitSeconds !== undefined && counted(item.limitSeconds, "second")],
+        ["Limit", item.limitSeconds !== undefined && duration(item.limitSeconds)],
         ["Created", localTime(item.created)],
         ["Evicted for", item.evictedBy && workloadLink(item.evictedBy)],
         ["Hosts", item.hosts ? link(onMap, item.hosts) : item.startsAt && link(onMap, "Reserved")],

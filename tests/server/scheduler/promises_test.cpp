@@ -156,7 +156,7 @@ struct BackloggedServer : Served {
 void expect_one_reason(const BackloggedServer& served, server::Survey& survey) {
   const server::ClusterState state = served.catalogue->state(false);
   const server::Summaries reasons = survey.reasons();
-  const server::Roster page(state, reasons);
+  const server::Roster page(state, reasons, survey.positions());
   std::map<std::string, std::map<std::string, std::int64_t>> pending;
   for (const live::GangPtr& gang : state.gangs) {
     if (!gang->waits()) continue;
@@ -164,15 +164,18 @@ void expect_one_reason(const BackloggedServer& served, server::Survey& survey) {
     query.key = gang->workload->key();
     query.limit = 1;
     const std::string text = survey.explain(query.key, false, served.now).value();
-    const std::string reason =
-        nlohmann::json::parse(survey.explain(query.key, true, served.now).value())["reason"];
+    const auto told = nlohmann::json::parse(survey.explain(query.key, true, served.now).value());
+    const std::string reason = told["reason"];
     const server::Summary of_gang = survey.summarize({query.key}).at(query.key);
     EXPECT_THAT(text, testing::HasSubstr("\nreason      " + reason));
     EXPECT_THAT(text, testing::StartsWith(of_gang.text));
     EXPECT_EQ(
         core::reason_name(of_gang.reason == core::Reason::kNone ? gang->reason : of_gang.reason),
         reason);
-    EXPECT_EQ(page.workloads(query).value()["items"][0].value("reason", ""), reason);
+    const nlohmann::ordered_json row = page.workloads(query).value()["items"][0];
+    EXPECT_EQ(row.value("reason", ""), reason);
+    for (const char* field : {"position", "queueLength"})
+      EXPECT_EQ(row.value(field, 0), told.value(field, 0)) << field;
     ++pending[gang->cluster_queue][reason];
   }
   for (const auto& [queue, usage] : server::queue_usage(state, reasons))
@@ -238,8 +241,7 @@ TEST_F(Explanations, SayWhoIsAhead) {
       explained("third"),
       AllOf(
           HasSubstr("It would fit if job/first finished, but 1 job is ahead of it: job/second.\n"),
-          HasSubstr("1 job is ahead of it, so it may start later.\n"),
-          HasSubstr("position    2 of 2")));
+          HasSubstr("keeps its limit. It may start later.\n"), HasSubstr("position    2 of 2")));
 }
 
 TEST_F(Explanations, PromiseTheRoomThatThoseAheadLeave) {
