@@ -143,13 +143,14 @@ std::vector<output::Plot> load_plots(const LoadRecord& record, const LoadFigures
   return {ranks, rate, latency};
 }
 
-std::vector<std::string> load_warnings(const LoadFigures& figures) {
+std::vector<std::string> load_warnings(const LoadPlan& plan, const LoadFigures& figures) {
   std::vector<std::string> out;
   constexpr int kTooManyRequests = 429;
   if (figures.dropped > 0)
     out.emplace_back("the rate was not reached: " + grouped(figures.dropped) + " of " +
                      grouped(figures.offered(), "gang", "gangs") +
-                     " could not be sent. Lower --rate, or use --batch");
+                     " could not be sent. Lower --rate" +
+                     (plan.batch > 1 ? "" : ", or use --batch"));
   if (figures.sent_late > figures.offered() / 100)
     out.emplace_back(
         "the client fell behind: it sent " + grouped(figures.sent_late, "gang", "gangs") +
@@ -161,6 +162,22 @@ std::vector<std::string> load_warnings(const LoadFigures& figures) {
     out.emplace_back(grouped(figures.submitted - figures.admitted, "gang was", "gangs were") +
                      " not admitted within --hold: if the test's racks were full, raise --racks");
   return out;
+}
+
+std::string load_answer(const LoadRecord& record, const LoadFigures& figures,
+                        const std::vector<Threshold>& thresholds) {
+  constexpr double kRank = 99;
+  if (figures.submitted == 0) return "The server accepted no gang.";
+  const auto missed = std::count_if(thresholds.begin(), thresholds.end(),
+                                    [&](const Threshold& each) { return !each.holds(figures); });
+  const std::int64_t lost = figures.offered() - figures.submitted;
+  const double rate = figures.gangs_per_second();
+  return "On " + grouped(record.nodes, "node", "nodes") + ", the server accepted " +
+         (rate < kRank ? fixed(rate, 1) : grouped(std::llround(rate))) +
+         " gangs per second, and had stored 99 % of them after " +
+         latency_text(figures.durable.percentile(kRank)) +
+         (lost > 0 ? "; " + grouped(lost, "gang", "gangs") + " failed or could not be sent" : "") +
+         (missed > 0 ? "; it missed " + grouped(missed, "threshold", "thresholds") : "") + ".";
 }
 
 }  // namespace
@@ -205,7 +222,8 @@ output::Report load_report(const LoadRecord& record, const LoadFigures& figures,
     out.parts.insert(out.parts.end(), {std::string(), add_ramp(plan, figures, json)});
   const output::Table verdicts = add_thresholds(thresholds, figures, json);
   if (verdicts.rows() > 0) out.parts.insert(out.parts.end(), {std::string(), verdicts});
-  out.warnings = load_warnings(figures);
+  out.warnings = load_warnings(plan, figures);
+  out.answer = load_answer(record, figures, thresholds);
   out.json = output::json_text(json);
   return out;
 }

@@ -21,6 +21,7 @@
 #include "app/session.h"
 #include "app/simulate/simulation.h"
 #include "app/simulate/simulation_report.h"
+#include "app/simulate/study_answer.h"
 #include "app/trials.h"
 #include "output/json/decision_log.h"
 #include "server/http/clocks.h"
@@ -187,6 +188,8 @@ std::optional<output::Report> simulate_once(const SimulateFlags& flags, const Se
   report.errors = messages.errors();
   report.warnings = messages.warnings();
   output::Report out = simulation_summary(report);
+  add_queue_table(study, out);
+  out.answer = study_answer(study);
   if (plots) out.plots = study_plots(study);
   return out;
 }
@@ -232,7 +235,10 @@ output::Report simulate_many(const SimulateFlags& flags, const Session& session,
     all.tell(" under " + profiles[profile].name, messages, exit);
   }
   output::Report out = study_summary(study, wall, done < samples);
-  if (plots && done == samples) out.plots = study_plots(study);
+  add_queue_table(study, out);
+  if (done < samples) return out;
+  out.answer = study_answer(study);
+  if (plots) out.plots = study_plots(study);
   return out;
 }
 

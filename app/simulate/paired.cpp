@@ -67,6 +67,15 @@ std::string Metric::name() const {
          (size == kAllSizes ? "" : std::string(" of ") + kSizeNames[size] + " GPUs");
 }
 
+std::string Metric::plain_name() const {
+  constexpr std::array kGangs = {"small", "mid-size", "large", "all"};
+  if (kind == Kind::kUsefulShare) return "the useful share of the GPU-hours";
+  if (kind == Kind::kTrainingShare) return "the share of time in which long jobs train";
+  if (wait == nullptr) return "the " + name();
+  const std::string full = name();
+  return "the " + full.substr(0, full.find(' ')) + " wait of " + kGangs.at(size) + " gangs";
+}
+
 std::string Metric::value_text(double value) const {
   return wait != nullptr ? output::age_text(std::llround(value)) : percent(value);
 }
@@ -83,6 +92,15 @@ std::string Paired::change_text() const {
   return shown(difference) + unit_of_change(metric) +
          (margin ? " [" + shown(difference - *margin) + ", " + shown(difference + *margin) + "]"
                  : "");
+}
+
+std::string Paired::effect_text() const {
+  const double size = 100 * std::abs(change());
+  if (metric.wait == nullptr)
+    return (change() < 0 ? "lowers " : "raises ") + metric.plain_name() + " by " + fixed(size, 1) +
+           " points";
+  return (change() < 0 ? "shortens " : "lengthens ") + metric.plain_name() + " by " +
+         fixed(size, size < 10 ? 1 : 0) + " %";
 }
 
 std::string Paired::verdict_text() const {

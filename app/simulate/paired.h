@@ -48,6 +48,8 @@ struct Metric {
   std::optional<double> of(const Figures& figures) const;
   /// "p95 wait of gangs of >64 GPUs"
   std::string name() const;
+  /// Returns the words for a sentence, such as "the p95 wait of large gangs".
+  std::string plain_name() const;
   /// "1h31m", "82.3 %"
   std::string value_text(double value) const;
 };
@@ -71,6 +73,8 @@ struct Paired {
   double change() const;
   /// "-50 % [-56, -43]", or points for use.
   std::string change_text() const;
+  /// Returns a predicate such as "shortens the p95 wait of large gangs by 46 %".
+  std::string effect_text() const;
   /// The verdict, and for noise the smallest change that the samples could have shown.
   std::string verdict_text() const;
   nlohmann::ordered_json json(const std::string& profile,

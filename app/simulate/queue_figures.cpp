@@ -16,6 +16,7 @@ std::vector<QueueFigures> figures_by_queue(const core::Definitions& definitions,
   struct Sum {
     double gpu_hours = 0;
     std::vector<std::int64_t> waits;
+    bool is_leaf = false;
   };
   const std::vector<core::Account> accounts = core::accounts_of(definitions);
   std::map<AccountId, Sum> sums;
@@ -25,8 +26,9 @@ std::vector<QueueFigures> figures_by_queue(const core::Definitions& definitions,
     if (queue == nullptr) continue;
     const std::uint32_t local = definitions.directory.local_queue(*trace[i].workload, *queue);
     lowest.insert(core::account_of(definitions, *queue, queue->shares_by_use ? local : 0));
-    for (AccountId id = core::account_of(definitions, *queue, local); id != core::kNoAccount;
-         id = accounts[id].parent) {
+    const AccountId own = core::account_of(definitions, *queue, local);
+    for (AccountId id = own; id != core::kNoAccount; id = accounts[id].parent) {
+      if (id == own) sums[id].is_leaf = true;
       sums[id].gpu_hours += result.gpu_hours_of[i];
       if (result.starts[i]) sums[id].waits.push_back(result.total_wait_of[i]);
     }
@@ -37,6 +39,7 @@ std::vector<QueueFigures> figures_by_queue(const core::Definitions& definitions,
   std::vector<QueueFigures> all;
   for (auto& [id, sum] : sums) {
     all.push_back({accounts[id].name, sum.gpu_hours, core::percentiles(std::move(sum.waits))});
+    all.back().is_leaf = sum.is_leaf;
     if (!lowest.contains(id)) continue;
     double& share = all.back().weight_share.emplace(1);
     for (AccountId at = id; at != core::kNoAccount; at = accounts[at].parent)

@@ -17,6 +17,7 @@ struct QueueFigures {
   /// The weights along its path give it this part of all use. Only the lowest accounts that can
   /// compete have one.
   std::optional<double> weight_share = {};
+  bool is_leaf = false;  // Gangs name this account themselves.
 };
 
 /// Returns the accounts at which a gang has arrived.

@@ -16,12 +16,6 @@ namespace {
 constexpr const char* kWaitNote =
     "Waits are compared after 15 minutes are added to both, so that short waits do not decide.";
 
-std::vector<Figures> figures_by_sample(const std::vector<Trial>& trials) {
-  std::vector<Figures> out;
-  for (const Trial& trial : trials) out.push_back(figures_of(trial.report.result));
-  return out;
-}
-
 std::string study_heading(const Study& study, std::int64_t wall_nanoseconds) {
   std::int64_t gangs = 0;
   for (const Trial& trial : study[0]) gangs += trial.report.result.gangs;
@@ -196,19 +190,6 @@ Metric p95_wait(std::size_t size, Metric::Kind kind) {
   return {&core::Waits::p95, size, false, kind};
 }
 
-/// Returns the metrics of the tables. The training share is among them only if a gang has one.
-std::vector<Metric> shown_metrics(const Study& study) {
-  using enum Metric::Kind;
-  std::vector<Metric> all{p95_wait(0, kTotalWait), p95_wait(1, kTotalWait), p95_wait(2, kTotalWait),
-                          Metric(), Metric{.kind = kUsefulShare}};
-  const auto has_share = [](const Trial& each) {
-    return each.report.result.training_share().has_value();
-  };
-  if (std::any_of(study[0].begin(), study[0].end(), has_share))
-    all.push_back({.kind = kTrainingShare});
-  return all;
-}
-
 nlohmann::ordered_json comparisons_json(const Study& study) {
   using enum Metric::Kind;
   std::vector<std::vector<Metric>> groups{
@@ -230,6 +211,24 @@ nlohmann::ordered_json comparisons_json(const Study& study) {
 }
 
 }  // namespace
+
+std::vector<Figures> figures_by_sample(const std::vector<Trial>& trials) {
+  std::vector<Figures> out;
+  for (const Trial& trial : trials) out.push_back(figures_of(trial.report.result));
+  return out;
+}
+
+std::vector<Metric> shown_metrics(const Study& study) {
+  using enum Metric::Kind;
+  std::vector<Metric> all{p95_wait(0, kTotalWait), p95_wait(1, kTotalWait), p95_wait(2, kTotalWait),
+                          Metric(), Metric{.kind = kUsefulShare}};
+  const auto has_share = [](const Trial& each) {
+    return each.report.result.training_share().has_value();
+  };
+  if (std::any_of(study[0].begin(), study[0].end(), has_share))
+    all.push_back({.kind = kTrainingShare});
+  return all;
+}
 
 output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, bool interrupted) {
   using Tree = nlohmann::ordered_json;
@@ -310,7 +309,9 @@ std::vector<output::Plot> study_plots(const Study& study) {
     }
   }
   std::vector<output::Plot> plots = training_plots(study, of_first);
-  plots.insert(plots.end(), {account_plot(study), waits, use, waiting, startable});
+  // The first plot stands below the answer, which for several profiles is mostly about waits.
+  plots.insert(plots.end(), {account_plot(study), use, waiting, startable});
+  plots.insert(plots.end() - (study.size() > 1 ? 4 : 3), waits);
   if (output::Plot shares = shares_plot(study); shares.series.size() > 1)
     plots.push_back(std::move(shares));
   return plots;

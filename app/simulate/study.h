@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "app/simulate/paired.h"
 #include "app/simulate/simulation_report.h"
 
 namespace tessera::app {
@@ -30,6 +31,10 @@ struct Trial {
 
 /// By profile, then by sample. Each profile has the same number of samples.
 using Study = std::vector<std::vector<Trial>>;
+
+std::vector<Figures> figures_by_sample(const std::vector<Trial>& trials);
+/// Returns the metrics of the tables. The training share is among them only if a gang has one.
+std::vector<Metric> shown_metrics(const Study& study);
 
 /// Without plots. `interrupted`: more samples were asked for.
 output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, bool interrupted);

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <nlohmann/json.hpp>
+#include <span>
 #include <string_view>
 
 #include "output/html/page.h"
@@ -120,6 +121,16 @@ std::string plot_json(const Plot& plot) {
   return json_line(out);
 }
 
+std::string plots_html(std::span<const Plot> plots) {
+  std::string out = "<div class='plots'>\n";
+  for (const Plot& plot : plots) {
+    out += "<section>" + element("h2", plot.title) + "<div><canvas role='img' aria-label='" +
+           html_text(plot.title) + "' data-plot='" + html_text(plot_json(plot)) +
+           "'></canvas></div></section>\n";
+  }
+  return out + "</div>\n";
+}
+
 }  // namespace
 
 std::string Report::text(bool headers) const {
@@ -134,21 +145,18 @@ std::string Report::text(bool headers) const {
 std::string Report::html(const std::string& command) const {
   std::string out(kPageHead);
   out.append("<style>\n").append(page_file("style.css")->bytes).append("</style>\n");
-  out +=
-      element("title", title) + "\n" + element("h1", title) + "\n" + element("pre", command) + "\n";
+  out += element("title", title) + "\n" + element("h1", title) + "\n" +
+         element("p", answer, " class='answer'") + "\n";
+  for (const std::string& warning : warnings) out += element("p", "Warning: " + warning + ".");
+  const std::size_t leading = std::min<std::size_t>(1, plots.size());
+  out += plots_html(std::span(plots).first(leading)) + element("pre", command) + "\n";
   for (const auto& part : parts) {
     const Table* table = std::get_if<Table>(&part);
     out +=
         (table != nullptr ? table_html(*table) : element("p", std::get<std::string>(part))) + "\n";
   }
-  for (const std::string& warning : warnings) out += element("p", "Warning: " + warning + ".");
-  out += "<div class='plots'>\n";
-  for (const Plot& plot : plots) {
-    out += "<section>" + element("h2", plot.title) + "<div><canvas role='img' aria-label='" +
-           html_text(plot.title) + "' data-plot='" + html_text(plot_json(plot)) +
-           "'></canvas></div></section>\n";
-  }
-  out += "</div>\n<script type=\"application/json\" id=\"tessera-data\">\n" + script_json(json);
+  out += plots_html(std::span(plots).subspan(leading));
+  out += "<script type=\"application/json\" id=\"tessera-data\">\n" + script_json(json);
   out.append("</script>\n<script>\n")
       .append(page_file("chart.js")->bytes)
       .append("\n</script>\n<script>");

@@ -38,6 +38,7 @@ struct Report {
   std::vector<Plot> plots = {};
   std::string json = {};                   // what -o json prints
   std::vector<std::string> warnings = {};  // The terminal gets them on stderr.
+  std::string answer = {};  // The HTML file opens with this sentence, and then the first plot.
 
   std::string text(bool headers) const;
   std::string html(const std::string& command) const;

@@ -133,7 +133,10 @@ class Race {
     Standing out{profile, config::differences(*profile, plan_.baseline).size(),
                  pair_up(plan_.objective.metric, own, base), pair_up({}, own, base)};
     for (const Constraint& each : plan_.objective.constraints) {
-      if (!each.holds(pair_up(each.metric, own, base))) out.broken.push_back(each.text());
+      const Paired paired = pair_up(each.metric, own, base);
+      if (each.holds(paired)) continue;
+      out.broken.push_back(each.text());
+      out.missed.push_back(paired);
     }
     return out;
   }

@@ -53,6 +53,7 @@ struct Standing {
   std::size_t changes = 0;  // keys in which it differs from the baseline
   Paired objective = {}, use = {};
   std::vector<std::string> broken = {};  // constraints
+  std::vector<Paired> missed = {};       // These are their metrics, in the same order.
   bool dropped = false;
   bool front = false;  // no other candidate beats it in both objective and use
 };

@@ -131,6 +131,17 @@ output::Table standings_table(const RacePlan& plan, const RaceResult& result) {
   return table;
 }
 
+/// Names each bound that is broken, with the value and the change that the candidate has there.
+std::string missed_bounds(const Standing& each) {
+  std::vector<std::string> parts;
+  for (std::size_t i = 0; i < each.missed.size(); ++i) {
+    const Paired& own = each.missed[i];
+    parts.push_back(each.broken[i] + " with " + own.metric.value_text(own.ours) + " against " +
+                    own.metric.value_text(own.baseline) + ", " + own.change_text());
+  }
+  return joined(parts, ", and ");
+}
+
 std::string held_back_text(const Standing& held) {
   const Paired& aim = held.objective;
   if (aim.verdict == Verdict::kNoise && aim.loss() < 0 && held.broken.empty())
@@ -141,7 +152,7 @@ std::string held_back_text(const Standing& held) {
   return "held back  " + held.profile->name + ": " +
          (held.objective.samples > 0 ? held.objective.change_text() + ", " : "") +
          held.objective.verdict_text() +
-         (held.broken.empty() ? "" : "; it breaks " + joined_with_and(held.broken));
+         (held.broken.empty() ? "" : "; it breaks " + missed_bounds(held));
 }
 
 std::string conclusion(const RaceResult& result, const RaceRecord& record) {
@@ -152,6 +163,25 @@ std::string conclusion(const RaceResult& result, const RaceRecord& record) {
          (record.written.empty()
               ? ""
               : "; use it with --config " + shell_word(record.written) + " --profile tuned");
+}
+
+std::string race_answer(const RacePlan& plan, const RaceResult& result) {
+  const std::string keep = "Keep the profile " + plan.baseline.name;
+  if (!result.has_best && !result.candidates.empty() && !result.candidates[0].missed.empty())
+    return keep + ", because every candidate breaks a bound: the best one " +
+           result.candidates[0].missed[0].effect_text() + ".";
+  if (!result.held_back) return keep + ", because no candidate is better.";
+  const Standing& held = *result.held_back;
+  const std::string effect = held.objective.effect_text();
+  if (result.recommended())
+    return "Use the tuned profile: on jobs that the search did not see, it " + effect +
+           ", compared with " + plan.baseline.name + ".";
+  if (held.objective.verdict != Verdict::kBetter || held.missed.empty())
+    return keep +
+           ", because the best candidate is not clearly better on jobs that the search "
+           "did not see.";
+  return keep + ": the best candidate " + effect + ", but it " + held.missed[0].effect_text() +
+         ", which is more than the objective allows.";
 }
 
 output::Plot standings_plot(const RacePlan& plan, const RaceResult& result) {
@@ -179,7 +209,11 @@ output::Report race_report(const RacePlan& plan, const RaceResult& result,
                            const RaceRecord& record) {
   output::Report out{"Tuning", {}, {standings_plot(plan, result)}, race_json(plan, result, record)};
   out.parts.emplace_back(conclusion(result, record));
+  out.answer = race_answer(plan, result);
   if (result.held_back) out.parts.emplace_back(held_back_text(*result.held_back));
+  if (!result.has_best && !result.candidates.empty() && !result.candidates[0].broken.empty())
+    out.parts.emplace_back("best       " + result.candidates[0].profile->name + " breaks " +
+                           missed_bounds(result.candidates[0]));
   const Objective& objective = plan.objective;
   out.parts.emplace_back((objective.metric.maximise ? "maximise   " : "minimise   ") +
                          objective.metric.name());
@@ -215,7 +249,7 @@ std::string tuned_configuration(config::Settings settings, const RacePlan& plan,
           result.held_back->objective.change_text() + " against " + plan.baseline.name + "."};
   std::string out;
   for (const std::string& line : comments) out += "# " + printable(line) + "\n";
-  return out + config::view(settings, {});
+  return out + config::view(settings, {.idle_keys = false});
 }
 
 }  // namespace tessera::app
