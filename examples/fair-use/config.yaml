@@ -1,6 +1,6 @@
 apiVersion: tessera.dev/v1alpha1
 kind: Configuration
 admissionFairSharing:
-  usageHalfLifeTime: 168h
+  usageHalfLifeTime: 7d
 profileRules:
 - profile: backfill

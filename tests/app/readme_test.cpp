@@ -84,9 +84,11 @@ TEST(Docs, ShowWhatTheCommandsPrint) {
   for (const std::string& page : manual_pages()) {
     for (const Block& block : blocks(read_file(source_file(page)))) {
       const Answer answer = run_in_repository_root(block.command);
-      EXPECT_EQ(without_times(answer.out), without_times(block.output))
-          << page << ": tessera " << block.command << "\n"
-          << answer.err;
+      std::string printed = without_times(answer.out);
+      const std::string shown = without_times(block.output);
+      // A last line of three dots stands for the rest of the output.
+      if (shown.ends_with("\n...\n")) printed = printed.substr(0, shown.size() - 4) + "...\n";
+      EXPECT_EQ(printed, shown) << page << ": tessera " << block.command << "\n" << answer.err;
       ++compared;
     }
   }

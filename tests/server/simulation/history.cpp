@@ -125,7 +125,6 @@ class History : public Cluster {
     server.set_page_size(loop.one_of<std::size_t>({5, 500}));
     options_.profile = loop.one_of<std::string>({"hasty", "reserving", "patient"});
     if (network.bug == PlantedBug::kNoHeldNodes) options_.open_slots = "Move";
-    if (const char* value = std::getenv("TESSERA_OPEN_SLOTS")) options_.open_slots = value;
     if (seed_ % 7 < 2 && options_.open_slots == "Preempt")
       options_.protected_gpus = kGpusPerNode * (seed_ % 28 == 0 ? 3 : 2);
     options_.settings.reclaim_ignores_budgets = loop.percent(30);
