@@ -195,23 +195,26 @@ class Page(unittest.TestCase):
     def test_the_page_says_who_is_next_and_who_has_the_racks(self):
         cluster = tessera("generate", "cluster", "--racks", "2", "--queues", "2")
         self.serve().run("apply", "-f", "-", text=cluster)
-        for name, size, team in (("a", 18, 0), ("b", 10, 1), ("c", 18, 0), ("d", 17, 0)):
+        for name, size, team in zip("abcde", (18, 10, 18, 17, 8), (0, 1, 0, 0, 1), strict=True):
             made = job(name, size, f"team-{team}", activeDeadlineSeconds=259200)
             made["metadata"]["namespace"] = "default"
             made["metadata"]["creationTimestamp"] = f"2026-01-01T00:00:{ord(name) - 90:02}Z"
             self.server.apply(made)
         self.open("racks")
         self.shows("team-0 18 hosts", ".legend li")
-        self.shows("team-1 10 hosts", ".legend li")
+        self.shows("team-1 18 hosts", ".legend li")
         self.open("workloads")
-        until(lambda: texts(self.browser, "td:first-child") == ["1 of 2", "2 of 2", "", ""])
+        until(lambda: texts(self.browser, "td:first-child") == ["1 of 2", "2 of 2", "", "", ""])
         self.assertEqual(texts(self.browser, "td a")[:2], ["job/c", "job/d"])
         self.click("job/c")
         self.shows("3 days", ".facts dd")
-        self.server.run("delete", "node", "gb-r00000-n00")
+        objects = map(json.loads, cluster.splitlines())
+        node = next(each for each in objects if each["metadata"]["name"] == "gb-r00001-n00")
+        node["status"]["conditions"] = [{"type": "Ready", "status": "False"}]
+        self.server.apply(node)
         self.open("racks")
-        self.shows("job/a is damaged", "p")
-        self.assertEqual(len(texts(self.browser, ".hosts .damaged")), 17)
+        self.shows("job/b is damaged", "p")
+        self.assertEqual(len(texts(self.browser, ".hosts .damaged")), 10)
 
     def test_markup_in_names_stays_text(self):
         markup = "<img src=x onerror=alert(1)>"
