@@ -66,7 +66,7 @@ class FairUse(ClusterCase):
         leader = self.serve(settings=SETTINGS)
         self.until("the earlier use", lambda: self.seconds_of(leader, "small") == used)
         told = self.tessera("explain", "job/small-1", "-n", self.namespace, code=7)
-        self.assertIn(f"with 20 % of the weight. {self.namespace}/large goes first.", told)
+        self.assertIn(f"with 20 % of the weight. {self.namespace}/large goes first,", told)
         self.assertIn("RECENT USE", self.tessera("top"))
         self.finish_at(leader, other, 0)
         self.running(large, 2)
