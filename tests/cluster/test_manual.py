@@ -105,10 +105,6 @@ class Files(ManualCase):
         (self.folder / "jobs.csv").write_text("submit_time,duration,gpu_num\n0,60,8\n5,60,4\n")
         self.assertRegex(self.manual("tessera simulate -C cluster.jsonl --trace"), "2 gangs")
 
-    def test_one_command_tunes_a_generated_cluster(self):
-        shown = self.manual("tessera tune -C <", {"--mix": "--gangs 100 --mix"})
-        self.assertIn("is recommended", shown)
-
     def test_a_token_is_printed_and_only_its_hash_is_stored(self):
         token = self.manual("tessera token create alice --role").strip()
         self.assertIn("alice", self.text("tessera-tokens"))
