@@ -25,20 +25,17 @@ void tell_names(const std::vector<std::string>& names, const std::string& what,
 
 }  // namespace
 
-void LeftWaiting::add(const core::EngineStart& start, std::span<const ingest::TraceEntry> trace,
-                      SimulationReport& report) {
-  for (const auto& workload : report.result.ring) ring.push_back(ingest::full_name(*workload));
-  if (report.result.waiting.empty() || report.result.stopped) return;
-  std::vector<std::shared_ptr<const core::Workload>> workloads;
-  for (const std::size_t i : report.result.waiting) workloads.push_back(trace[i].workload);
-  const std::vector<core::Outlook> outlooks = core::outlooks(start, workloads);
-  for (std::size_t i = 0; i < workloads.size(); ++i) {
-    const std::string name = ingest::full_name(*workloads[i]);
+void LeftWaiting::add(std::span<const ingest::TraceEntry> trace, const Trial& trial) {
+  const core::SimulationResult& result = trial.report.result;
+  for (const auto& workload : result.ring) ring.push_back(ingest::full_name(*workload));
+  if (result.stopped) return;
+  const std::vector<core::Outlook>& outlooks = trial.outlooks;
+  for (std::size_t i = 0; i < outlooks.size(); ++i) {
+    const std::string name = ingest::full_name(*trace[result.waiting[i]].workload);
     if (outlooks[i].outcome == core::Outcome::kInvalid) {
       invalid.push_back(name);
     } else if (outlooks[i].outcome == core::Outcome::kNever) {
       never.push_back(name + " (" + std::string(core::reason_name(outlooks[i].reason)) + ")");
-      ++report.never;
     } else {
       waits.push_back(name);
     }

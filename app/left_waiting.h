@@ -6,18 +6,15 @@
 #include <string>
 #include <vector>
 
-#include "actors/engine/engine_start.h"
 #include "app/console/exit_code.h"
 #include "app/console/messages.h"
-#include "app/simulate/simulation_report.h"
+#include "app/simulate/study.h"
 #include "ingest/load/loaded.h"
 
 namespace tessera::app {
 
 struct LeftWaiting {
-  /// Also counts in the report the gangs that can never fit.
-  void add(const core::EngineStart& start, std::span<const ingest::TraceEntry> trace,
-           SimulationReport& report);
+  void add(std::span<const ingest::TraceEntry> trace, const Trial& trial);
   void add(const LeftWaiting& other);
   /// `where` follows the verb of each note: " under default".
   void tell(const std::string& where, Messages& messages, ExitCode& exit) const;

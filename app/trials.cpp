@@ -101,7 +101,7 @@ class TrialWatch : public core::SimulationObserver {
     if (waiting.empty() || Interruption::came()) return {};
     std::vector<std::shared_ptr<const core::Workload>> workloads;
     for (const std::size_t position : waiting) workloads.push_back(trace_[position].workload);
-    const std::vector<core::Outlook> outlooks = core::outlooks(start_, workloads);
+    outlooks = core::outlooks(start_, workloads);
     std::set<std::size_t> found;
     for (std::size_t i = 0; i < waiting.size(); ++i) {
       if (outlooks[i].outcome != core::Outcome::kWaits) found.insert(waiting[i]);
@@ -121,6 +121,7 @@ class TrialWatch : public core::SimulationObserver {
   }
 
   std::vector<Moment> moments;
+  std::vector<core::Outlook> outlooks;
   std::optional<actors::TrailingHash> hash;
 
  private:
@@ -189,6 +190,9 @@ Trial run_trial(const Session& session, const core::EngineStart& start,
   report.by_queue = figures_by_queue(*start.definitions, gangs, report.result);
   watch.look_before(INT64_MAX);
   trial.moments = std::move(watch.moments);
+  trial.outlooks = std::move(watch.outlooks);
+  for (const core::Outlook& each : trial.outlooks)
+    report.never += each.outcome == core::Outcome::kNever ? 1 : 0;
   if (options.keeps_waits) add_waits(gangs, trial);
   return trial;
 }

@@ -175,7 +175,7 @@ std::optional<output::Report> simulate_once(const SimulateFlags& flags, const Se
   Workers(1, messages).run(1, 0, [&](std::size_t, const auto& reach) {
     study[0].push_back(
         run_trial(session, start, session.input->trace, {true, &listener, plots, plots, reach}));
-    left.add(start, session.input->trace, study[0][0].report);
+    left.add(session.input->trace, study[0][0]);
   });
   if (study[0].empty()) throw CommandError(Exit::kInterrupted, "");
   if (log != nullptr && !Interruption::came()) {
@@ -216,7 +216,7 @@ output::Report simulate_many(const SimulateFlags& flags, const Session& session,
         trial =
             run_trial(own, start, trace,
                       {true, task == 0 ? &listener : nullptr, plots, plots && sample == 0, reach});
-        left[task].add(start, trace, trial.report);
+        left[task].add(trace, trial);
         complete[task] = trial.report.result.stopped ? 0 : 1;
       });
   const std::int64_t wall = steady_nanoseconds() - began;

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/engine/engine_start.h"
 #include "app/simulate/paired.h"
 #include "app/simulate/simulation_report.h"
 
@@ -24,6 +25,7 @@ struct Moment {
 
 struct Trial {
   SimulationReport report;
+  std::vector<core::Outlook> outlooks = {};  // These belong to the gangs that wait at the end.
   // For plots only.
   std::array<std::vector<std::int64_t>, core::kSizeClasses> waits = {};
   std::vector<Moment> moments = {};
