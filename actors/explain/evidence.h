@@ -81,7 +81,7 @@ struct Remedy {
   bool enough = false;
   std::int64_t fits = 0, need = 0;  // when not enough: how far it gets, in pods
   std::vector<std::shared_ptr<const Workload>> evicts = {};  // kPolicy and kHead
-  std::size_t jobs = 0;  // With kFinish, this many jobs or pods must end.
+  std::vector<std::string> jobs = {};  // With kFinish, these jobs or pods must end.
   std::optional<Scenario> scenario = {};
   bool starts = false;           // It is enough even beside the other waiting gangs.
   bool fits_when_empty = false;  // A gang that can never fit would then only wait.

@@ -157,7 +157,7 @@ class Search {
       }
     }
     const Attempt attempt = evaluate_without(ended);
-    keep({.subject = joined_with_and(names), .jobs = ended.size(), .scenario = std::move(scenario)},
+    keep({.subject = joined_with_and(names), .jobs = names, .scenario = std::move(scenario)},
          attempt);
     return attempt.placed;
   }

@@ -3,9 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include <iterator>
 #include <map>
-#include <sstream>
 #include <utility>
 
 #include "ingest/fields/timestamp.h"
@@ -22,21 +20,12 @@ namespace {
 
 constexpr std::size_t kMostRemedies = 3;
 
-/// Shortens a list such as "a, b and c" to five names.
-std::string few_of(std::string subject) {
-  std::erase(subject, ',');
-  std::istringstream words(subject);
-  std::vector names(std::istream_iterator<std::string>(words), {});
-  std::erase(names, "and");
-  return joined_with_and(first_few(std::move(names)));
-}
-
 std::string finish_condition(const core::Remedy& remedy, const core::Competition& others) {
-  const std::string who = remedy.jobs > core::kMostJobsOfRemedy
-                              ? "the " + std::to_string(remedy.jobs) + " jobs in its way"
-                              : few_of(remedy.subject);
+  const std::string who = remedy.jobs.size() > core::kMostJobsOfRemedy
+                              ? "the " + std::to_string(remedy.jobs.size()) + " jobs in its way"
+                              : joined_with_and(first_few(remedy.jobs));
   if (remedy.enough && !remedy.starts) return who + " finished";
-  if (remedy.jobs <= 1) return who + " finishes";
+  if (remedy.jobs.size() <= 1) return who + " finishes";
   // Smaller jobs could take the room bit by bit.
   return who + (remedy.starts && others.rivals > 0 ? " finish at the same time" : " finish");
 }
