@@ -24,7 +24,8 @@ std::int64_t go_duration(std::string_view text);
 std::optional<std::int64_t> parse_any_duration(std::string_view text);
 
 /// Ends a message about a text that is no duration.
-inline constexpr const char* kDurationUnits = " (the units are d, h, m, s and ms, as in 1d12h)";
+inline constexpr const char* kDurationUnits =
+    " (write whole numbers with the units d, h, m, s and ms, as in 1d12h)";
 
 /// The length of time as a text, without parts below a millisecond.
 std::string duration_text(std::int64_t nanoseconds);

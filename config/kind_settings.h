@@ -23,6 +23,8 @@ enum class SegmentMinimum : std::uint8_t {
 /// The last name is an alias of the one before it.
 inline constexpr std::array kSegmentMinimumNames = {"Whole", "Exact", "Seed", "Partial"};
 
+inline constexpr const char* kNodePoolLabel = "kai.scheduler/node-pool";
+
 /// What workloads of a kind get under KAI's rules if they name nothing.
 struct KindDefaults {
   std::string kind, group, priority_class, preemptibility;
@@ -33,7 +35,7 @@ struct KindSettings {
   std::optional<Dialect> dialect;  // nothing: the labels and annotations of a workload decide
   Dialect default_dialect = Dialect::kKueue;
   SegmentMinimum segment_minimum = SegmentMinimum::kWhole;
-  std::string queue_label = "kai.scheduler/queue", node_pool_label = "kai.scheduler/node-pool";
+  std::string queue_label = "kai.scheduler/queue", node_pool_label = kNodePoolLabel;
   bool gang_knative = true;
   /// KAI's own workloads get its default minimum and its node pools. KAI's scheduler name sets
   /// this, unless the configuration asks for Kueue's dialect.

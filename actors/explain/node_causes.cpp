@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "config/kind_settings.h"
 #include "topology/closed_cells.h"
 #include "topology/nodes/device_sets.h"
 
@@ -84,29 +85,45 @@ std::vector<NodeCause> in_order(const std::vector<Excluded>& causes,
   return out;
 }
 
+/// Describes a node that fails this term because of a rule that Tessera may have added to it.
+std::string added_rule_of(const topology::NodeSelectorTerm& term,
+                          const topology::NodeRecord& node) {
+  for (const topology::LabelRequirement& each : term.expressions) {
+    const std::string_view key = each.key.view();
+    if (each.matches(node.labels.find(each.key))) continue;
+    if (const std::string resource = topology::resource_without_plugin(key); !resource.empty())
+      return "offer " + resource + " only to resource claims";
+    if (key.starts_with(topology::kFeaturePrefix))
+      return "do not declare the feature " +
+             std::string(key.substr(topology::kFeaturePrefix.size()));
+    if (key == config::kNodePoolLabel) return "are in another node pool of KAI";
+  }
+  const auto ties_to_other_node = [&](const topology::LabelRequirement& each) {
+    return each.op == topology::LabelOperator::kIn && !each.matches(node.name);
+  };
+  return std::any_of(term.fields.begin(), term.fields.end(), ties_to_other_node)
+             ? "are not the node that its allocated claim or its node affinity names"
+             : "";
+}
+
 }  // namespace
 
-std::string device_obstacle(const solver::FlavorView& view, const solver::FilterClass& filter,
+std::string added_rule_text(const solver::FlavorView& view, const solver::FilterClass& filter,
                             std::uint32_t leaf) {
-  using Kind = solver::CauseCount::Kind;
   const std::uint16_t verdict = filter.verdict[leaf];
   if (verdict == 0 || verdict == solver::FilterClass::kAbsentLeaf) return {};
-  const Kind kind = filter.causes[verdict - 1U].kind;
-  const topology::Labels& labels =
-      view.nodes()[topology::index(view.tree().nodes(topology::LeafId{leaf}).front())].labels;
+  const solver::CauseCount::Kind kind = filter.causes[verdict - 1U].kind;
+  const topology::NodeRecord& node =
+      view.nodes()[topology::index(view.tree().nodes(topology::LeafId{leaf}).front())];
+  const auto& terms = filter.filter.required;
+  // An added rule is part of every term.
+  if (kind == solver::CauseCount::Kind::kAffinity && terms && !terms->empty())
+    return added_rule_of(terms->front(), node);
+  if (kind != solver::CauseCount::Kind::kNodeSelector) return {};
   for (const auto& [key, value] : filter.filter.node_selector) {
-    const bool is_of_driver = key.view().starts_with(topology::kDevicePrefix);
-    if (kind == Kind::kNodeSelector && is_of_driver && !labels.find(key))
+    if (key.view().starts_with(topology::kDevicePrefix) && !node.labels.find(key))
       return "offer no devices of the driver " +
              std::string(key.view().substr(topology::kDevicePrefix.size()));
-  }
-  if (kind != Kind::kAffinity || !filter.filter.required) return {};
-  for (const topology::NodeSelectorTerm& term : *filter.filter.required) {
-    for (const topology::LabelRequirement& each : term.expressions) {
-      const std::string resource = topology::resource_without_plugin(each.key.view());
-      if (!resource.empty() && labels.find(each.key))
-        return "offer " + resource + " only to resource claims";
-    }
   }
   return {};
 }
@@ -129,7 +146,7 @@ std::vector<NodeCause> nodes_without_room(const UnitRoom& now, const Amounts& pe
     const std::size_t cause =
         verdict != 0 ? verdict - 1U : filter.causes.size() + limiting.at(view.cells()[leaf]);
     const auto nodes = view.tree().nodes(topology::LeafId{leaf});
-    if (std::string obstacle = device_obstacle(view, filter, leaf); !obstacle.empty()) {
+    if (std::string obstacle = added_rule_text(view, filter, leaf); !obstacle.empty()) {
       causes.push_back({std::move(obstacle), {nodes.begin(), nodes.end()}});
       continue;
     }

@@ -14,9 +14,10 @@
 
 namespace tessera::core {
 
-/// Tessera adds rules about devices to a pod's node selector and affinity. If one of them excludes
-/// the leaf, this returns what is true of such nodes, as a text that begins with "offer".
-std::string device_obstacle(const solver::FlavorView& view, const solver::FilterClass& filter,
+/// Tessera adds rules for devices, node features and node pools to a pod's node selector and
+/// affinity. If one of them excludes the leaf, this returns what is true of such nodes, such as
+/// "are in another node pool of KAI".
+std::string added_rule_text(const solver::FlavorView& view, const solver::FilterClass& filter,
                             std::uint32_t leaf);
 
 /// The nodes of the tree on which no pod of the unit fits, in the order of the causes' texts. Names

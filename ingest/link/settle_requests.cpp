@@ -9,6 +9,7 @@
 #include "ingest/link/quota_request.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/limit_ranges.h"
+#include "ingest/objects/not_honoured.h"
 #include "ingest/objects/pod_request.h"
 #include "ingest/objects/pod_template.h"
 #include "model/delegation.h"
@@ -138,9 +139,14 @@ void settle_requests(const ReadContext& context, Grouping& grouping) {
   const config::ResourceRules none;
   const Settling settling(context, none);
   const bool changes = !context.limit_ranges.empty() || !context.runtime_classes.empty();
-  for (const GangDraft& gang : grouping.gangs) {
+  for (GangDraft& gang : grouping.gangs) {
     const std::string& namespace_name = gang.header->namespace_name;
+    std::erase_if(gang.not_honoured, depends_on_profile);
     for (PodRole& role : gang.shape->roles) {
+      // No profile honours these terms.
+      const PodNeeds& needs = context.pod_resources[role.resources].needs;
+      if (needs.other_affinity) gang.not_honoured.emplace_back(kAffinityPhrase);
+      if (needs.other_anti_affinity) gang.not_honoured.emplace_back(kAntiAffinityPhrase);
       if (changes) role.pods.request = settling.request(namespace_name, role.resources);
       if (role.kueue.resources)
         role.kueue.request = settling.request(namespace_name, *role.kueue.resources);

@@ -2,6 +2,7 @@
 #include "ingest/objects/node_features.h"
 
 #include "ingest/devices/catalog.h"
+#include "topology/nodes/device_sets.h"
 
 namespace tessera::ingest {
 namespace {
@@ -11,7 +12,7 @@ constexpr std::string_view kRestartFeature = "RestartAllContainersOnContainerExi
                            kMountFeature = "VolumeBindMountOptions";
 
 topology::Symbol feature_label(std::string_view name) {
-  return topology::Symbol(driver_label(std::string("feature.").append(name)));
+  return topology::Symbol(std::string(topology::kFeaturePrefix).append(name));
 }
 
 topology::Symbol any_feature_label() {

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
 #include "topology/derive.h"
 #include "topology/nodes/device_sets.h"
@@ -105,6 +106,13 @@ std::vector<QueueName> queues_named(const RowCluster& cluster, const std::string
       all.emplace_back(space.empty() ? each.first : space, name);
   }
   return all;
+}
+
+/// A row becomes a Job in that namespace, with the name of the queue as a label.
+std::string name_fault(const QueueName& queue, const std::string& text) {
+  std::vector<std::string> faults = label_value_faults(queue.second);
+  if (faults.empty()) faults = namespace_name_faults(queue.first);
+  return faults.empty() ? "" : in_quotes(text) + " is not the name of a queue (" + faults[0] + ")";
 }
 
 }  // namespace
@@ -238,7 +246,9 @@ std::string RowCluster::line_text(const TraceRow& row, std::int64_t number) cons
 }
 
 std::string RowCluster::queue_fault(const TraceRow& row) const {
-  if (row.queue.empty() || !queues_named(*this, row.queue).empty()) return {};
+  if (row.queue.empty()) return {};
+  if (const std::vector<QueueName> named = queues_named(*this, row.queue); !named.empty())
+    return queues.empty() ? name_fault(named[0], row.queue) : "";
   const bool has_namespace = row.queue.find('/') != std::string::npos && !has_kai_queues;
   std::vector<std::string> known;
   known.reserve(queues.size());

@@ -113,14 +113,15 @@ std::string unknown_label(const ClusterView& cluster, const solver::PodSet& pod_
   return {};
 }
 
-/// Counts the leaves by their core::device_obstacle(), if the reason's filter excludes them.
-std::map<std::string, std::int64_t> device_obstacles(const solver::FlavorView* view,
-                                                     const solver::PodSet& pod_set, Reason reason) {
+/// Counts the leaves by their core::added_rule_text(), if the reason's filter excludes them.
+std::map<std::string, std::int64_t> added_rule_counts(const solver::FlavorView* view,
+                                                      const solver::PodSet& pod_set,
+                                                      Reason reason) {
   std::map<std::string, std::int64_t> counts;
   if (view == nullptr || reason == Reason::kTaint) return counts;
   const auto filter = view->filter_class(pod_set.filter);
   for (std::uint32_t leaf = 0; leaf < filter->verdict.size(); ++leaf) {
-    const std::string obstacle = core::device_obstacle(*view, *filter, leaf);
+    const std::string obstacle = core::added_rule_text(*view, *filter, leaf);
     if (!obstacle.empty() && filter_of(filter->causes[filter->verdict[leaf] - 1U], reason))
       ++counts[obstacle];
   }
@@ -173,19 +174,19 @@ std::string filter_text(const ClusterView& cluster, const Decision& decision,
   if (!label.empty()) return "no node has the label " + label + " of its node selector";
   const std::string of_all = " of " + counted(failed->refusal->leaves, "node", "nodes");
   std::vector<std::string> obstacles;
-  std::int64_t without_devices = 0;
+  std::int64_t of_added_rules = 0;
   for (const auto& [text, leaves] :
-       device_obstacles(cluster.view(failed->flavor, evidence.open), gang.pod_sets[failed->pod_set],
-                        decision.reason)) {
+       added_rule_counts(cluster.view(failed->flavor, evidence.open),
+                         gang.pod_sets[failed->pod_set], decision.reason)) {
     obstacles.push_back(std::to_string(leaves).append(of_all).append(" ").append(text));
-    without_devices += leaves;
+    of_added_rules += leaves;
   }
   std::string out, room;
   for (const solver::CauseCount& cause : failed->refusal->causes) {
     if (const auto filter = filter_of(cause, decision.reason)) {
-      if (cause.leaves <= without_devices) continue;
+      if (cause.leaves <= of_added_rules) continue;
       out += (out.empty() ? "" : ", ") + *filter + " on " +
-             std::to_string(cause.leaves - without_devices) + of_all;
+             std::to_string(cause.leaves - of_added_rules) + of_all;
     } else if (cause.kind == solver::CauseCount::Kind::kResource) {
       room += "; " + counted(cause.leaves, "has", "have") + " too little " + cause.detail;
     }

@@ -150,12 +150,12 @@ GroupReport group_report(const ingest::Loaded& input, GroupForm form,
           !(draft.declared && gang.workload.held_by == ingest::kWithoutPods))
         warnings.add(about(draft, "waits for " + gang.workload.held_by));
     }
-    for (const auto* phrases : {&gang.workload.not_honoured, &draft.not_honoured}) {
-      for (const std::string& phrase : *phrases) {
-        if (!ingest::depends_on_profile(phrase))
-          warnings.add(about(draft, ingest::not_honoured_text(phrase)));
-      }
+    for (const std::string& phrase : gang.workload.not_honoured) {
+      if (!ingest::depends_on_profile(phrase))
+        warnings.add(about(draft, ingest::not_honoured_text(phrase)));
     }
+    for (const std::string& phrase : draft.not_honoured)
+      warnings.add(about(draft, ingest::not_honoured_text(phrase)));
   }
   for (const Error& fault : input.name_faults) {
     if (!errors.has(fault)) warnings.add(fault);

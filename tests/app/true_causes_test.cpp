@@ -129,6 +129,64 @@ TEST_F(TrueCauses, NodesWithoutADevicePluginRefuseAManifestButRunTheRowsOfALog) 
                 HasSubstr("3 finished"));
 }
 
+TEST_F(TrueCauses, ARuleThatTesseraAddsIsNotCalledNodeAffinity) {
+  const auto with = [](const char* key, const char* value) {
+    nlohmann::json made = job("j9", 1);
+    made["spec"]["template"]["spec"][key] = nlohmann::json::parse(value);
+    return made;
+  };
+  const auto explained = [&](const nlohmann::json& made, const std::string& objects) {
+    const std::string settings =
+        "{apiVersion: tessera.dev/v1alpha1, kind: Configuration, kinds: {kai: {replaced: true}}}";
+    return tessera(
+               {"explain", "j9", "-f", "-", "-C", scratch.file("nodes.json", two_hosts()), "-C",
+                scratch.file("more.yaml", objects), "--config", scratch.file("config", settings)},
+               made.dump())
+        .out;
+  };
+  nlohmann::json pooled = with("schedulerName", R"("kai-scheduler")");
+  pooled["metadata"]["labels"]["kai.scheduler/node-pool"] = "blue";
+  EXPECT_THAT(explained(pooled, ""), HasSubstr("2 of 2 nodes are in another node pool of KAI"));
+  const std::string claim =
+      "---\n{apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: c}, spec: "
+      "{devices: {requests: [{name: r, exactly: {deviceClassName: d}}]}}, status: {allocation: "
+      "{devices: {results: [{request: r, driver: d, pool: p, device: x}]}, nodeSelector: "
+      "{nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [z]}]}]}}}}";
+  EXPECT_THAT(
+      explained(with("resourceClaims", R"([{"name": "c", "resourceClaimName": "c"}])"), claim),
+      HasSubstr("2 of 2 nodes are not the node that its allocated claim"));
+  nlohmann::json restarting = job("j9", 1);
+  restarting["spec"]["template"]["spec"]["containers"][0]["restartPolicyRules"] = {
+      {{"action", "RestartAllContainers"}}};
+  const std::string declaring =
+      "---\n{apiVersion: v1, kind: Node, metadata: {name: z}, status: {declaredFeatures: [Other]}}";
+  EXPECT_THAT(explained(restarting, declaring),
+              HasSubstr("do not declare the feature RestartAllContainersOnContainerExits"));
+}
+
+TEST_F(TrueCauses, GroupWarnsOnlyOfPodAffinityThatNoProfileHonours) {
+  const auto warnings = [](const std::string& selector) {
+    nlohmann::json made = job("j", 2);
+    made["spec"]["template"]["metadata"]["labels"]["app"] = "own";
+    made["spec"]["template"]["spec"]["affinity"]["podAntiAffinity"]
+        ["requiredDuringSchedulingIgnoredDuringExecution"] = {
+            {{"topologyKey", "kubernetes.io/hostname"},
+             {"labelSelector", {{"matchLabels", {{"app", selector}}}}}}};
+    return tessera({"group", "-f", "-"}, made.dump()).err;
+  };
+  EXPECT_THAT(warnings("own"), Not(HasSubstr("honoured")));
+  EXPECT_THAT(warnings("other"), HasSubstr("not honoured: pod anti-affinity"));
+}
+
+TEST_F(TrueCauses, AnInvalidQueueNameIsReportedAtItsRow) {
+  const std::string log =
+      scratch.file("log.csv", "time,runSeconds,gpus,queue\n0,60,4,a\n0,60,4,two words\n");
+  EXPECT_THAT(tessera({"simulate", "-C", scratch.file("nodes.json", two_hosts()), "--columns",
+                       "queue=queue", "--trace", log})
+                  .err,
+              HasSubstr("log.csv:3: queue: \"two words\" is not the name of a queue"));
+}
+
 TEST_F(TrueCauses, OnlyAProfileThatIgnoresClaimsIsBlamedForThem) {
   const std::string manifest = source_file("examples/devices/train.yaml");
   EXPECT_THAT(tessera({"group", "-f", manifest}).err, Not(HasSubstr("honoured")));

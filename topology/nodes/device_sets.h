@@ -10,8 +10,10 @@
 namespace tessera::topology {
 
 inline constexpr std::string_view kDevicePrefix = "devices.tessera.dev/";
-/// A node offers this amount of whole_set_resource(). A request for all devices takes all of it,
-/// and any other request takes 1 for each device.
+/// The name of a feature that a node declares follows this prefix in a label of its record.
+inline constexpr std::string_view kFeaturePrefix = "devices.tessera.dev/feature.";
+/// A node offers this amount of whole_set_resource(), less 1 for each tainted device. A request for
+/// all devices takes this amount, and any other request takes 1 for each device.
 inline constexpr std::int64_t kWholeSet = 1'000'000;
 
 inline bool is_device_set(Symbol resource) { return resource.view().starts_with(kDevicePrefix); }
