@@ -216,6 +216,17 @@ class Page(unittest.TestCase):
         self.shows("job/b is damaged", "p")
         self.assertEqual(len(texts(self.browser, ".hosts .damaged")), 10)
 
+    def test_the_hosts_that_a_recovering_gang_has_reserved_have_stripes(self):
+        profile = {"name": "long", "extends": "long-jobs", "replacement": {"protectedGpus": 8}}
+        self.serve(profile="long", profiles=[profile])
+        self.server.run("apply", "-f", "-", text=tessera("generate", "cluster", "--racks", "2"))
+        self.server.apply(job("a", 10, activeDeadlineSeconds=3600))
+        self.server.apply(job("b", 18, activeDeadlineSeconds=600))
+        self.server.run("delete", "node", "gb-r00001-n00")
+        self.open("racks")
+        self.shows("job/b is recovering", "p")
+        self.assertEqual(len(texts(self.browser, ".hosts .recovering")), 8)
+
     def test_markup_in_names_stays_text(self):
         markup = "<img src=x onerror=alert(1)>"
         rack = {"label": RACK, "alias": "rack"}
