@@ -9,7 +9,10 @@
 #include <csignal>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <regex>
 
+#include "ingest/fields/timestamp.h"
+#include "server/http/clocks.h"
 #include "server/http/listener.h"
 #include "tests/app/daemon/running_server.h"
 
@@ -153,12 +156,12 @@ TEST_F(Serve, TheFilesOfFormat1AreReadAndDecidedAlike) {
 
 /// All folders hold waiting, admitted, running and evicted workloads, and open effects. Those of
 /// format 2 were upgraded from format 1, and have a compressed body in a snapshot.
-/// That of version 0.7 began empty, and has victims that are still ending.
+/// Those of versions 0.7 and 0.8 began empty, and have victims that are still ending.
 TEST_F(Serve, FoldersOfEachFormatOpenWithEveryObjectAndAdmission) {
   const std::string golden = source_file("tests/data/journal/");
   configure("", "effects: {url: 'http://" + host + ":7273/'}\n");
   for (const std::string how : {"format-1/stopped", "format-1/killed", "format-2/stopped",
-                                "format-2/killed", "format-2/killed-0.7"}) {
+                                "format-2/killed", "format-2/killed-0.7", "format-2/killed-0.8"}) {
     std::filesystem::remove_all(data);
     std::filesystem::copy(golden + how, data);
     EXPECT_EQ(tessera({"replay", "--data-dir", data}).exit, 0) << how;
@@ -171,6 +174,31 @@ TEST_F(Serve, FoldersOfEachFormatOpenWithEveryObjectAndAdmission) {
       end(last_signal);
     }
   }
+}
+
+TEST_F(Serve, AFolderOfVersion08KeepsThePastUseOfEveryAccount) {
+  const std::string golden = source_file("tests/data/journal/format-2/killed-0.8");
+  std::filesystem::copy(golden, data);
+  configure("", "admissionFairSharing: {usageHalfLifeTime: 720h}\neffects: {url: 'http://" + host +
+                    ":7273/'}\n");
+  ASSERT_TRUE(start()) << log;
+  EXPECT_EQ(get("/-/ledger")["entries"],
+            api::json_of(read_file(golden + "-ledger.json"))["entries"]);
+}
+
+TEST_F(Serve, TheGuideToPastUseShowsWhatUsagePrints) {
+  configure("", "admissionFairSharing: {usageHalfLifeTime: 7d}\n");
+  ASSERT_TRUE(start()) << log;
+  const std::string queues =
+      std::regex_replace(read_file(source_file("examples/fair-use/queues.yaml")),
+                         std::regex("2026-01-01T10:00:00Z"), ingest::timestamp_text(wall_time()));
+  ASSERT_EQ(run({"apply", "--facts", "-f", "-"}, queues).exit, 0);
+  const std::vector<std::string> lines = lines_of(run({"usage"}).out);
+  ASSERT_EQ(lines.size(), 4U);
+  // The later columns depend on the time.
+  for (const std::string& line : lines)
+    EXPECT_THAT(read_file(source_file("docs/guide/fair-use.md")),
+                HasSubstr(line.substr(0, lines[0].find("USE%"))));
 }
 
 TEST_F(Serve, TheStoredStateIsClosedToOtherUsers) {

@@ -45,7 +45,37 @@ TEST_P(StoredGangs, UseQuotaUntilTheyEnd) {
   EXPECT_THAT(says("held"), StartsWith("Waiting Inactive"));
 }
 
-INSTANTIATE_TEST_SUITE_P(Releases, StoredGangs, testing::Values("0.6", "0.7"));
+INSTANTIATE_TEST_SUITE_P(Releases, StoredGangs, testing::Values("0.6", "0.7", "0.8"));
+
+/// The same leader wrote this ledger. The only job of the LocalQueue `past` had ended by then.
+struct StoredLedger : StoredGangs {};
+
+TEST_P(StoredLedger, KeepsThePastUseOfEveryAccount) {
+  const Json stored =
+      Json::parse(std::ifstream(TESSERA_TEST_DATA "/usage/configmap-" + GetParam() + ".json"));
+  const auto entries = [](const Json& config_map) {
+    return Json::parse(text(config_map, {"data", "ledger"}))["entries"];
+  };
+  server.restore("configmaps", stored);
+  ReplicaOptions options;
+  options.configuration = "admissionFairSharing: {usageHalfLifeTime: 720h}\n";
+  serve(options);
+  workloads.finish_job("gate");
+  run(70);
+  const Json before = entries(stored), after = entries(server.get("configmaps", "tessera-usage"));
+  EXPECT_NE(after, before) << "the new leader has written the ledger";
+  for (const Json& old : before) {
+    const auto is_same = [&](const Json& each) { return each["account"] == old["account"]; };
+    const auto now = std::find_if(after.begin(), after.end(), is_same);
+    ASSERT_NE(now, after.end()) << old;
+    EXPECT_EQ(now->at("since"), old["since"]);
+    EXPECT_GE(now->at("gpuSeconds"), old["gpuSeconds"]);
+  }
+  EXPECT_EQ(before.back()["account"]["name"], "ml/past");
+  EXPECT_THAT(after, Contains(before.back()));
+}
+
+INSTANTIATE_TEST_SUITE_P(Releases, StoredLedger, testing::Values("0.8"));
 
 }  // namespace
 }  // namespace tessera::simulation
