@@ -73,7 +73,7 @@ constexpr TargetRow kTargets[] = {
     {"BM_EngineSimulation", 10'000, "whole", {10, 0, 0}},
 };
 
-/// Cache lines that a decision must touch (docs/reference/performance.md): one line of free amounts
+/// Cache lines that a decision must touch: one line of free amounts
 /// and counts for two nodes, and for each domain above them one line in each of 16 keys.
 struct TouchedLines {
   std::string_view name;
@@ -96,7 +96,7 @@ constexpr TouchedLines kTouched[] = {
 
 // Microseconds per line: up to 5.6 ns from L1 and L2; cold 240 ns, with 9 misses at once.
 constexpr double kHotLine = 5.6e-3, kColdLine = 240e-3 / 9;
-// Microseconds per node for a full count of 4 resources (docs/reference/performance.md).
+// Microseconds per node for a full count of 4 resources.
 constexpr double kHotNode = 0.234e-3, kColdNode = 0.55e-3, kFusedNode = 0.39e-3,
                  kFusedNodeTwo = 0.23e-3;
 

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the engine has decided in an instant, as those who start pods must see it.
+//
+// An eviction is left out too if the preemptor starts in the room that a withdrawal has freed, or
+// is withdrawn itself. In the simulator, pods can end without a grace period. It reports their end
+// without advancing the time, which continues the instant.
 #pragma once
 
 #include <memory>

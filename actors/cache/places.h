@@ -5,6 +5,14 @@
 // Used by ClusterUsage when it books an admission by name. In this order: the leaf of the
 // assignment's flavor; the node that the assignment names as host, through any flavor; the nodes
 // that have the values of the assignment as labels. Pure. Does not know use or quota.
+//
+// If an admission names a rack although the topology ends at hosts, it is booked on the nodes of
+// its bound pods, and then on the first nodes of the rack that fit.
+//
+// An admission without any usable node causes a warning and is not booked. One of an unknown
+// ClusterQueue holds nodes but no quota. An admission counts even if other parts of its object are
+// invalid. A pod set that is missing from the spec is booked by its resourceUsage, otherwise by its
+// bound pods.
 #pragma once
 
 #include <map>

@@ -7,6 +7,10 @@
 // ready) are one ordered set of (time, gang). The table returns what an input means for queues,
 // owners and the record as a value, LifeStep; it sends no messages. Does not know capacity, quota
 // or the order in a queue. Not thread-safe.
+//
+// For a gang that is admitted when the engine starts, the time limit begins at its condition
+// Admitted, otherwise at QuotaReserved, otherwise at the first Advance. Its condition PodsReady
+// counts as Started.
 #pragma once
 
 #include <cstdint>

@@ -3,6 +3,17 @@
 //
 // The answer errs only on one side: a gang may be woken in vain, but none that could now start is
 // left waiting. No placement is searched. The sequential order uses this; a round wakes all gangs.
+//
+// - A resource matters only if the gang's pods could run short of it on that node. A pod of 10
+//   millicores does not wake a gang whose pods are limited by GPUs.
+// - A label, a taint or a cordon matters only if it changes whether the pods may use the node.
+// - A gang that may preempt stays asleep while no domain could hold it, even without all gangs that
+//   it may evict. If it was refused for quota, it is still woken when quota is released, so that
+//   its reason stays current.
+// - A node that comes, goes or moves, a change of spares, and a pod that owns an exclusive domain
+//   count for every gang.
+// - Every change counts for a preemptor in a KAI Queue, since the shares follow the size of the
+//   cluster, and for one that was refused during a reservation or another preemption.
 #pragma once
 
 #include <span>

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Budgets: judges a set of victims by the disruption budgets that cover them, and narrows the next
 // search if the set exceeds one (docs/internals/preemption.md). It serves one preemptor.
+//
+// After four such sets, gangs with a budget become the last candidates. After 16, all of this is
+// repeated with the last resorts allowed. An evicted gang counts until it is gone, or for five
+// seconds after its last pod began to terminate, because the status of the budget may arrive later
+// than that of the pod.
 #pragma once
 
 #include <map>

@@ -3,6 +3,9 @@
 //
 // Nobody outside the engine knows of these admissions yet. A preemptor therefore withdraws them,
 // and need not wait for pods to end (docs/internals/preemption.md). The planner owns this.
+//
+// Open slots withdraw nothing. They have their turn first, so only a preemptor that starts in its
+// promised room can be admitted and then evicted by them at once.
 #pragma once
 
 #include <set>

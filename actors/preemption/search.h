@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The search for victims, with its two policies (docs/internals/preemption.md). Both leave the
 // overlay empty.
+//
+// Fewest drops the candidates that rank above Kueue's set, or hold nothing that the gang lacks. In
+// its branch-and-bound search, all are off the books at first, and a branch ends when the gang no
+// longer fits or cannot cost less than the best set. That lower bound comes from the GPUs that the
+// whole cluster lacks.
 #pragma once
 
 #include "actors/preemption/rules.h"

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // review_slots() compares the slots of a gang with its pods, and returns the smallest change that
 // makes them agree (docs/internals/slots.md). It is pure.
+//
+// A Job that is scaled up grows after its finished ranks have been counted for the new size. A
+// StatefulSet of which only some pods were adopted grows when a pod waits for a slot, because the
+// others may still run as orphans.
 #pragma once
 
 #include "actors/slots/gang_view.h"

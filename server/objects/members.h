@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // An admitted PodGroup follows its groups and its member pods (docs/internals/slots.md). Its pod
 // sets keep their names, because the admission refers to them. These functions are pure.
+//
+// A new pod takes an empty slot of its leaf group before it enlarges a pod set.
 #pragma once
 
 #include <set>

@@ -4,6 +4,12 @@
 //
 // One owner: Scheduler. The engine has settled before and after each call. It is the only place
 // that knows the engine's ids, so a new engine can start from the gangs at any time.
+//
+// An admitted gang keeps the request that was admitted, even if its objects change. When it
+// releases its nodes, the server must read those objects again before anything is planned. These
+// inputs therefore come with Hold, which postpones planning until the next instant. A standby sends
+// Hold in every instant. The queues and the planner then get the inputs every eighth instant,
+// without planning, so that they do not pile up.
 #pragma once
 
 #include <cstdint>

@@ -3,6 +3,14 @@
 //
 // Any thread. They use a second engine, as `tessera explain` does, so the live one
 // never waits for them. Building one takes about half a second on 100,000 nodes.
+//
+// The engine is built anew when a node is deleted, when the live engine rebuilds, after a change of
+// definitions, settings or an exclusive gang, and after more than 16,384 other changes. A new node
+// is added to the counts of its domains. One that moves makes the engine count all hosts again, or
+// start anew if gangs have pods on it. The first broken or cordoned node makes it build a copy of
+// the cluster in which all nodes are healthy.
+// It plans only the gang in question, unless other waiting gangs affect the answer. That is the
+// case in a StrictFIFO queue, with a base gang, and in Kueue's rounds.
 #pragma once
 
 #include <array>

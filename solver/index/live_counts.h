@@ -6,6 +6,9 @@
 // room lack, and the roll-ups of the slice levels that were asked for. The 64-bit rows of the
 // capacity are the truth; narrow rows are used where their unit divides the request, and give the
 // same quotients. Copies share their rows until one is written. One thread at a time.
+//
+// A key with a leader also stores how many leaders fit, and how many pods fit beside one. A leaf
+// takes 4 bytes per key, or 12 with a leader. A higher domain takes 8 bytes per number.
 #pragma once
 
 #include <cstdint>

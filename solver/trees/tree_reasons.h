@@ -4,6 +4,10 @@
 //
 // Computed when somebody asks, by further searches that share one budget: not on the path of a
 // decision. Pure; the same problem always gets the same reasons.
+//
+// The answer is the deepest group that fits nowhere on its own. If every group fits alone, it is
+// the first child that does not fit beside its earlier siblings, with each sibling whose removal
+// would help.
 #pragma once
 
 #include <cstdint>

@@ -11,6 +11,8 @@
 //
 // `patience`: steps that the search may spend without getting further than it has been. It answers
 // kBounded after them, or when its steps are over.
+//
+// Domains look alike if they have the same 64-bit hash. Failed packings are remembered.
 #pragma once
 
 #include <cstdint>

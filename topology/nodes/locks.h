@@ -3,7 +3,13 @@
 //
 // A lock is a resource whose name starts with `lock.tessera.dev/`. Every node has one of each lock
 // without listing it, and a pod that needs the lock requests it. Quota never counts a lock. Pure;
-// any thread. docs/internals/engine.md says how locks are booked.
+// any thread.
+//
+// There can be a lock for each port and each anti-affinity selector, so the capacity keeps rows
+// only for the eight locks that gangs asked for most recently, or for all locks of one gang.
+// ClusterUsage::open_locks() gives a lock a row before its gang is counted, and books its holders
+// there. That costs a pass over the cells and the holdings, and the count index then counts each
+// request anew. The lock for Slurm's distinct nodes is never booked, so all jobs share its one row.
 #pragma once
 
 #include <cstdint>

@@ -5,6 +5,11 @@
 // One owner: PlannerState. Each plan finds its reservations anew, in the order of planning. The one
 // exception is a holder that fits nowhere while one of its hosts is broken: it keeps its last
 // hosts.
+//
+// With several reservations, a gang that is woken by a change can end the next plan early, and so
+// cause another change. The planner therefore stops reporting a set of reservations that has come
+// back three times in one instant without an admission. A gang that has lost its place as a holder
+// in that instant then does not get it back.
 #pragma once
 
 #include <map>

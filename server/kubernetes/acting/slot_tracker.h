@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // SlotTracker: shows the pods of one gang to review_slots(). It leaves out those that run and are
 // ready until they change, so that one pod's event costs the same in a gang of any size.
+//
+// Only pods show their tolerations, so a running gang's pod set without pods is expected to
+// tolerate its nodes' taints, except those of node conditions and drains.
 #pragma once
 
 #include <unordered_set>

@@ -2,6 +2,11 @@
 // UseStore: keeps the leader's ledger of use and its holders in the ConfigMap LEASE-usage.
 //
 // It runs on the connector's thread. A failure is logged, and never stops scheduling.
+//
+// The leader writes with the resourceVersion that it has just read, after a change and when it
+// shuts down. While it fails to write, it notes on the Lease since when the stored amounts are out
+// of date, and they are charged only until then. If it cannot read the ConfigMap, it starts from 0
+// and does not write. Once a read succeeds, it adds the stored use.
 #pragma once
 
 #include <functional>

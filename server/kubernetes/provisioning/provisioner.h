@@ -5,6 +5,11 @@
 // Each step follows from the Gang and from the requests that exist, so a new leader continues where
 // the last one stopped. An attempt is written into the Gang before its request is created, and the
 // request is deleted before the gang gives its quota back.
+//
+// The name of a request follows from the Gang's UID and the attempt, so a repeated create is
+// harmless. A create can still arrive after the deletion. The leader therefore deletes each request
+// that its Gang does not name, and creates none while it sees such a request. PodTemplates are not
+// watched. One that arrives late stays until its Gang is deleted, and orders nothing.
 #pragma once
 
 #include "server/kubernetes/acting/node_orders.h"

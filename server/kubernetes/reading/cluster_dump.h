@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a cluster once, for the commands that answer without a server. It sends only GET requests.
+//
+// It presents admitted Gangs as Workloads, and leaves out a Workload of Kueue whose owner has a
+// Gang or is gone.
 #pragma once
 
 #include <functional>

@@ -2,6 +2,9 @@
 // The hard constraints of a pod that depend on other objects, or that the scheduler does not read.
 // Each is written into the trimmed copy in a form that the solver knows, or is refused
 // (docs/reference/guarantees.md).
+//
+// The mirror keeps the text of such a waiting pod, so that it can make the copy again without a
+// request.
 #pragma once
 
 #include "server/kubernetes/reading/job.h"

@@ -5,6 +5,8 @@
 // A copy that equals the last one is dropped, and of several that wait only the last is sent. An
 // order follows all copies that were put before it, and never waits for later ones. All calls come
 // from actors that share a thread.
+//
+// An object that the store has no room for is sent again with backoff.
 #pragma once
 
 #include <cstdint>

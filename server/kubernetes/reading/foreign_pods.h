@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // ForeignPods: the pods of other schedulers that only use their nodes. They are most of a cluster's
 // pods, so each keeps a few fields of a Pod, and shares those that are equal. Mirror owns it.
+//
+// The scheduler stores and reads their common text once, and its store and API share one record of
+// each pod. An engine shares the records that exist when it is built, and copies later ones. The
+// journal still has a whole row for each, which `log` and `replay` need.
 #pragma once
 
 #include <functional>

@@ -6,6 +6,9 @@
 //
 // Answers to writes count at once too. An object is never told in an older version than before,
 // unless a new list says so. All calls come from actors that share a thread.
+//
+// For each object, the higher version wins. Until the list ends, the reflector also keeps the
+// version of each deletion, so that an older page cannot bring an object back.
 #pragma once
 
 #include <cstdint>

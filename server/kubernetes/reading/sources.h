@@ -4,6 +4,9 @@
 //
 // Jobs and pods are listed only when all else is loaded, since how they are read depends on it. All
 // calls come from actors that share a thread.
+//
+// It discovers again when a CustomResourceDefinition or ResourceInterface changes, every five
+// minutes, and every ten seconds while a group fails.
 #pragma once
 
 #include <functional>

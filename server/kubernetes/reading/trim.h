@@ -4,6 +4,16 @@
 // The copy has only what the scheduler reads, so a heartbeat changes nothing in it. Unless a
 // ResourceInterface exists, the environment of a container does not reach the journal. It also
 // lacks what a release adds to a pod, so a released pod asks for the same as one that waits.
+//
+// - A Node keeps its labels, topograph's annotations, taints, `unschedulable`, capacity,
+//   allocatable resources and the value of Ready.
+// - A pod that Tessera schedules keeps its labels, annotations, owners and scheduling fields, but
+//   not Tessera's gate. It has a nodeName from its release on, even before it is bound.
+// - A bound pod of another scheduler keeps its labels, owners, group membership, Kueue's
+//   annotations, requests and node, and in a gang the value of Ready. A waiting one has a copy only
+//   in observe mode.
+// - A job keeps its labels, annotations, owners and spec. Its status keeps the values of
+//   conditions, the phase, and the status_keys of its kind.
 #pragma once
 
 #include <string>

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // YieldingPods: the pods of other schedulers whose room counts as free, because their priority is
-// below kubernetes.evictPodsBelowPriority (docs/internals/slots.md). The mirror owns it.
+// below kubernetes.evictPodsBelowPriority. The mirror owns it.
 //
 // The scheduler has no copy of a pod while it yields. Of the pods under a disruption budget, only
 // as many yield as the budget allows, so that any set of them can be evicted. Victims of a
 // preemption get the rest of the budget.
+//
+// The mirror still counts them, and room_for_pod() picks those that must go before a release. A pod
+// whose priority is too low to evict them gets a node affinity against the nodes that they fill. If
+// it still meets one, or if an eviction fails, the pods of that node are shown to the scheduler for
+// a while.
 #pragma once
 
 #include "server/kubernetes/reading/feed.h"

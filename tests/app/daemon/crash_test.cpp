@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Kills and power cuts under load. The clients keep the ledger. `make crash` runs 500 of each.
+//
+// The kills come at random moments and at failpoints, including during startup and around each
+// commit of a preemption. A power cut drops, truncates and reorders unsynced writes. Two deliberate
+// bugs must be detected: synchronous=OFF, and a response before the commit.
 #include <gtest/gtest.h>
 
 #include <atomic>

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // A history is one random life of a cluster with two replicas. Its seed chooses the cluster, the
 // Jobs, the rates of the faults and every delay.
+//
+// Seven histories in ten have a standing backlog, six have Training, and three each have RareEvents
+// and a PodGroup whose replicas change. About a third have a Deployment whose budget covers several
+// gangs. In half, the GPU nodes are tainted. Four in ten list a flavor of CPU nodes first, a
+// quarter have a second cohort, and two in seven set replacement.protectedGpus. Every fourth has
+// IdleChecks, and in every sixth, Jobs claim adapters of two overlapping classes. Another fourth
+// have DaemonSet pods in many pages, and a standby whose watch of pods lags by up to 8 seconds.
+// Half of their takeovers happen beside 200 events a second.
 #pragma once
 
 #include "tests/server/simulation/network.h"

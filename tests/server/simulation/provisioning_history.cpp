@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Random histories of a cluster that orders its nodes. Queue "a" has a provisioning check, and
 // queue "b" has none.
+//
+// Requests fail, expire, vanish or are denied, nodes join late or scattered, and failovers are
+// aimed at the writes of an attempt. A gang may have at most one request, and only within reserved
+// quota. At rest, each gang with quota must run, and no other request may be left.
 #include "tests/server/simulation/autoscaler.h"
 #include "tests/server/simulation/failover_history.h"
 

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // RareEvents: the changes of definitions and the unusual workloads that only some histories have.
+//
+// Queues appear late, queues and priority classes are deleted, pods are resized in place, and
+// admission adds tolerations. Workloads spread over hosts, own each other, wait for their volume
+// claims, roll to other nodes, or run under waitForPodsReady.
 #pragma once
 
 #include "tests/server/simulation/cluster.h"
