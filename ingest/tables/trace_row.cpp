@@ -111,6 +111,7 @@ std::vector<QueueName> queues_named(const RowCluster& cluster, const std::string
 /// A row becomes a Job in that namespace, with the name of the queue as a label.
 std::string name_fault(const QueueName& queue, const std::string& text) {
   std::vector<std::string> faults = label_value_faults(queue.second);
+  if (queue.second.empty()) faults = {"a name must follow the slash"};
   if (faults.empty()) faults = namespace_name_faults(queue.first);
   return faults.empty() ? "" : in_quotes(text) + " is not the name of a queue (" + faults[0] + ")";
 }

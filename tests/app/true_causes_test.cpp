@@ -179,12 +179,14 @@ TEST_F(TrueCauses, GroupWarnsOnlyOfPodAffinityThatNoProfileHonours) {
 }
 
 TEST_F(TrueCauses, AnInvalidQueueNameIsReportedAtItsRow) {
-  const std::string log =
-      scratch.file("log.csv", "time,runSeconds,gpus,queue\n0,60,4,a\n0,60,4,two words\n");
-  EXPECT_THAT(tessera({"simulate", "-C", scratch.file("nodes.json", two_hosts()), "--columns",
-                       "queue=queue", "--trace", log})
-                  .err,
-              HasSubstr("log.csv:3: queue: \"two words\" is not the name of a queue"));
+  for (const std::string name : {"two words", "ml/", "/", "ml/a/b", "ML/a"}) {
+    const std::string log =
+        scratch.file("log.csv", "time,runSeconds,gpus,queue\n0,60,4,a\n0,60,4," + name + "\n");
+    EXPECT_THAT(tessera({"simulate", "-C", scratch.file("nodes.json", two_hosts()), "--columns",
+                         "queue=queue", "--trace", log})
+                    .err,
+                HasSubstr("log.csv:3: queue: \"" + name + "\" is not the name of a queue"));
+  }
 }
 
 TEST_F(TrueCauses, OnlyAProfileThatIgnoresClaimsIsBlamedForThem) {
