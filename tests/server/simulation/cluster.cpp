@@ -154,6 +154,13 @@ Json Cluster::gang_status(const std::string& owner) {
   return {};
 }
 
+bool Cluster::has_backoff() {
+  const auto& gangs = server.all("gangs");
+  return std::any_of(gangs.begin(), gangs.end(), [](const auto& each) {
+    return text(each.second, {"status", "reason"}) == "Backoff";
+  });
+}
+
 std::string Cluster::events(const std::string& name) {
   std::string lines;
   for (const auto& [key, event] : server.all("events")) {

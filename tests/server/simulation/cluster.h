@@ -52,6 +52,8 @@ struct Cluster {
   std::set<std::string> running(const std::string& owner);
   /// Returns null if the owner has no Gang.
   Json gang_status(const std::string& owner);
+  /// Returns true if a gang waits for the end of a backoff, so that the cluster is not at rest yet.
+  bool has_backoff();
   /// Returns a line "REASON: NOTE" for each Event about that object.
   std::string events(const std::string& name);
 

@@ -507,12 +507,8 @@ class History : public Cluster {
     for (int period = 0; period < kMostPeriods; ++period) {
       const std::int64_t before = network.activity();
       run(kPeriodSeconds);
-      const auto& gangs = server.all("gangs");
-      const bool backs_off = std::any_of(gangs.begin(), gangs.end(), [](const auto& each) {
-        return text(each.second, {"status", "reason"}) == "Backoff";
-      });
       const bool still_lists = network.lag.was_raised_since(loop.now() - kPeriodSeconds * kSecond);
-      if (network.activity() != before || backs_off || still_lists) continue;
+      if (network.activity() != before || has_backoff() || still_lists) continue;
       Replica& leader = *current_.at(current_[0]->leads() ? 0 : 1);
       if (!leader.leads() || leader.engines() == 0) return checker.report(5, "no replica works");
       checker.check_usage(leader.planned_gpus());

@@ -132,7 +132,7 @@ class ProvisioningHistory : public FailoverHistory {
       const std::int64_t before = network.activity();
       set_active("", true);  // An attempt can still fail, because another gang takes its nodes.
       run(130);
-      if (network.activity() == before) return check_progress();
+      if (network.activity() == before && !has_backoff()) return check_progress();
     }
     checker.report(7, "the writes, orders or reads of pods do not end");
   }

@@ -114,14 +114,15 @@ std::map<std::string, std::int64_t> Replica::planned_gpus() {
   core::ClusterCache& cache = engine_->planner().worlds();
   cache.current().end_promises();  // Each step of the planner books them again.
   const topology::Capacity& capacity = cache.current().capacity();
-  const auto row = static_cast<std::uint32_t>(capacity.row(topology::gpu_resource()));
+  const int row = capacity.row(topology::gpu_resource());  // It is -1 if no node has GPUs.
   std::map<std::string, std::int64_t> used;
   for (std::uint32_t n = 0; n < cache.nodes().size(); ++n) {
     const topology::NodeRecord& node = cache.nodes()[n];
     const auto cells = capacity.cells().cells_of_node(topology::NodeId{n});
-    if (node.usable() && !cells.empty())
-      used[node.name.str()] =
-          node.allocatable.get(topology::gpu_resource()) - capacity.left(row, cells[0]);
+    if (!node.usable() || cells.empty()) continue;
+    const std::int64_t left =
+        row < 0 ? 0 : capacity.left(static_cast<std::uint32_t>(row), cells[0]);
+    used[node.name.str()] = node.allocatable.get(topology::gpu_resource()) - left;
   }
   return used;
 }
