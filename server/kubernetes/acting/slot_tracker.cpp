@@ -132,7 +132,8 @@ void SlotTracker::observe(Pod& pod) {
   using enum core::ObservedPod::State;
   const auto [pod_set, rank] = places_->of(pod);
   if (pod.terminating && !pod.released()) return;
-  const bool is_out_of_range = rank < 0 && !view_.takes_turns &&
+  // When a Job gets a pod for each index, the gang has its new size only a moment later.
+  const bool is_out_of_range = rank < 0 && !view_.takes_turns && !pod.runs_in_turn &&
                                label_in(pod.labels, ingest::control_of(*view_.workload).rank_label);
   const bool has_no_leaf = pod_set == core::kNoPosition && !view_.has_fixed_ranks() &&
                            view_.workload->gang.groups.size() > 1;

@@ -52,6 +52,7 @@ void read_managed(Value object, Pod& pod) {
   if (!pod.released()) return;
   pod.rejected = has_ended(object) && is_reason_of_rejection(status["reason"].text());
   pod.record = annotations[kGangAnnotation].text();
+  pod.runs_in_turn = pod.can_succeed && !pod.record.empty() && !annotations[kSlotAnnotation];
   pod.charge = {std::string(annotations[ingest::annotation::kClusterQueue].text()),
                 std::string(annotations[ingest::annotation::kFlavors].text())};
   for (Value each = status["conditions"].first(); each && !pod.bound; each = each.next()) {

@@ -290,6 +290,20 @@ TEST_F(Slots, RunningPodsKeepTheirQuotaWhenASweepGetsOnePodForEachIndex) {
   EXPECT_THAT(running("next"), SizeIs(0));
 }
 
+TEST_F(Slots, RunningPodsKeepTheirSlotsWhenASweepGetsOnePodForEachIndex) {
+  add_job({.name = "sweep", .pods = 2, .more_completions = 2});
+  serve();
+  for (const int index : {0, 1}) workloads.finish_pod(pod("sweep", index));
+  run(5);
+  std::set<std::size_t> slot_counts;
+  server.observe([&](const std::string& resource, const Json&, const Json& after) {
+    if (resource == "gangs") slot_counts.insert(slots_of(admission_of(after)).size());
+  });
+  workloads.patch("sweep", {{"spec", {{"parallelism", 4}}}});
+  run(30);
+  EXPECT_THAT(slot_counts, ElementsAre(2));
+}
+
 TEST_F(Slots, TheLastPodOfAnElasticJobRunsElsewhereAfterItsRackIsLost) {
   add_job({.name = "train", .pods = 2, .minimum = 1});
   serve();
