@@ -25,6 +25,7 @@ GangActors::GangActors(ActorPtr parent, Leadership shared, NodeOrdersFactory nod
     return overbooked_by(gang, gangs_, shared_.mirror);
   };
   shared_.on_refused_eviction = std::bind_front(&GangActors::back_off_preemptors, this);
+  shared_.can_stop_all_victims = std::bind_front(&GangActors::can_stop_all_victims, this);
   shared_.idle = [this](const Name& name) {
     parent_->post([this, key = name.key()] {
       const auto found = running_.find(key);
@@ -43,6 +44,21 @@ void GangActors::back_off_preemptors(const core::WorkloadState& victim) {
     if ((waits || has_chosen_it) && !gang->stored && running_.contains(key))
       running_.at(key)->back_off();
   }
+}
+
+bool GangActors::can_stop_all_victims(const core::WorkloadState& victim) const {
+  std::map<std::string, std::int64_t> pods;  // by budget
+  for (const auto& [key, gang] : gangs_) {
+    const bool has_same_preemptor = gang->evicting && gang->preempted &&
+                                    gang->preempted->workload == victim.preempted->workload;
+    if (!has_same_preemptor) continue;
+    for (core::BudgetUse& use : budgets_of(shared_.mirror, *gang)) {
+      if (use.can_suspend) continue;
+      use.pods = pods[use.name] += use.pods;
+      if (forbids_stop(shared_.mirror, use)) return false;
+    }
+  }
+  return true;
 }
 
 void GangActors::configure(const server::Basis& basis) {

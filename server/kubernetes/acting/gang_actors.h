@@ -39,6 +39,7 @@ class GangActors {
 
  private:
   void back_off_preemptors(const core::WorkloadState& victim);
+  bool can_stop_all_victims(const core::WorkloadState& victim) const;
   void follow(const std::string& key, bool inherited = false);
   void count_queued(const live::GangPtr& gang, bool comes);
   void for_each_of(const std::string& uid, const std::function<void(GangActor&)>& call);

@@ -43,6 +43,8 @@ struct Leadership {
   std::function<std::string(const core::WorkloadState&)> overbooked_by = {};
   /// Makes the preemptors of that victim back off.
   std::function<void(const core::WorkloadState&)> on_refused_eviction = {};
+  /// Returns true if the disruption budgets allow stopping all victims of that victim's preemptor.
+  std::function<bool(const core::WorkloadState&)> can_stop_all_victims = {};
   std::uint64_t leads_from = 0;  // This is the Mirror::tick() at which it began to lead.
   std::map<std::string, GangActor*> blocked = {};    // They wait for room on a node.
   std::unordered_multiset<std::string> queued = {};  // These are the keys of the queued gangs.

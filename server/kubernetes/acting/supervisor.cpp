@@ -95,6 +95,15 @@ std::vector<const Pod*> pods_to_fence(const SlotTracker& slots) {
 
 constexpr std::int64_t kLongestPause = 3600 * kSecond;
 
+/// After a refusal, a budget may come to allow some victims of a preemption but not all of them.
+/// The evictions of the others are then cancelled at their deadline.
+bool would_stop_in_vain(const Leadership& shared, const core::WorkloadState& gang,
+                        const core::GangCondition& condition) {
+  const bool may_be_cancelled =
+      condition.stop_is_blocked && !condition.stop_is_requested && !condition.may_delete_pods;
+  return may_be_cancelled && gang.preempted && !shared.can_stop_all_victims(gang);
+}
+
 /// Counts a refusal, and returns how many came before it. They are forgotten once the pause after
 /// the last one has been over for as long as the longest pause.
 std::int64_t count_refusal(int& refusals, std::int64_t pause_ended, std::int64_t now) {
@@ -633,7 +642,9 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
     }
   }
   if (step == GangStep::kDeletePods) return {.holds = true, .remove = std::move(pods)};
-  if (step != GangStep::kUseEvictionApi) pods.clear();
+  const bool awaits_budgets = would_stop_in_vain(shared_, gang, condition);
+  if (awaits_budgets) set_timer(calls_.now() + kSecond);  // The other victims do not wake it.
+  if (step != GangStep::kUseEvictionApi || awaits_budgets) pods.clear();
   return {
       .holds = true, .suspends = running > 0 && condition.can_suspend, .evict = std::move(pods)};
 }

@@ -241,6 +241,36 @@ TEST_F(Victims, TwoPreemptorsShareOneBudget) {
   EXPECT_THAT(network.log, Not(HasSubstr("/eviction 429")));
 }
 
+/// The budget allows both evictions when they are decided, and none when they arrive.
+struct RefusedVictims : Victims {
+  RefusedVictims() {
+    serve();
+    start_web(4, 2);
+    refuse({"/eviction"}, 503);
+    add_job(urgent(2));
+    run(1);
+    workloads.add_budget("web", 0);
+    allow_all();
+    run(5);
+    EXPECT_THAT(network.log, HasSubstr("/eviction 429"));
+    workloads.add_budget("web", 1);
+    run(5);
+  }
+};
+
+TEST_F(RefusedVictims, NoneIsStoppedWhileTheBudgetAllowsOnlySome) {
+  run(100);
+  EXPECT_THAT(running("web"), SizeIs(4));
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction 201")));
+}
+
+TEST_F(RefusedVictims, AllAreStoppedWhenTheBudgetAllowsAllInTime) {
+  workloads.add_budget("web", 2);
+  run(25);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
+  EXPECT_THAT(network.log, Not(HasSubstr("EvictionCancelled")));
+}
+
 TEST_F(Victims, ARefusedPreemptorBacksOffEvenFromNewVictims) {
   refuse({"poddisruptionbudgets"}, 403);
   ReplicaOptions options;
