@@ -367,8 +367,10 @@ void GangActor::describe_trouble() {
   } else if (trouble.exists()) {
     notices_.write_growth_conditions(supervisor_.slots(), growth_trouble(*gang_), *calls_);
   }
-  if (!writer_.denial().empty() && pods.waiting > 0)
-    trouble = {core::Reason::kInvalid, writer_.denial()};
+  if (!writer_.denial().empty() && pods.waiting > 0) {
+    if (!gang_->shed) trouble = {};  // The reason for which pods are stopped comes first.
+    trouble.add(core::Reason::kInvalid, writer_.denial());
+  }
   const std::vector<Pod*>& seen = supervisor_.slots().pods();
   if (const auto pod = std::find_if(seen.begin(), seen.end(), std::mem_fn(&Pod::bypassed));
       pod != seen.end())

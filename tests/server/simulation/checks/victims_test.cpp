@@ -458,6 +458,19 @@ TEST_F(Victims, AJobThatFailsWhileItShrinksEvictsNobody) {
               AllOf(Not(HasSubstr("Preempted")), Not(HasSubstr("EvictionCancelled"))));
 }
 
+TEST_F(Victims, ADeniedReleaseDoesNotHideWhyOtherPodsAreStopped) {
+  add_job({.name = "train", .pods = 4, .minimum = 1});
+  serve();
+  refuse({"patch", "/pods/train"}, 422, "denied by a change freeze");
+  server.delete_pod(pod("train", 0));
+  run(10);
+  ASSERT_THAT(says("train"), StartsWith("Admitted Invalid"));
+  controllers.delay_next_step(pod("train", 3), 10 * kSecond);
+  add_job(urgent(1));
+  run(3);
+  EXPECT_THAT(says("train"), AllOf(StartsWith("Admitted Preempted"), HasSubstr("change freeze")));
+}
+
 TEST_F(Victims, APromiseEndsWhenOneOfSeveralVictimsCannotStop) {
   ReplicaOptions options;
   options.settings.reclaim_ignores_budgets = true;
