@@ -29,11 +29,20 @@ bool RecordWriter::is_active(const core::Workload& workload) const {
   });
 }
 
+/// A deposed leader's last attempt may have been recorded after the takeover. That leader has ended
+/// the attempt before it, so a request that this one has inherited no longer exists.
+void RecordWriter::follow_later_attempt() {
+  if (current() == nullptr || current()->provisioning.number <= provisioning_.number) return;
+  if (provisioning_.request.empty()) {
+    provisioning_.number = current()->provisioning.number;
+  } else {
+    provisioning_ = current()->provisioning;
+  }
+}
+
 bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& status, Lane lane) {
   if (calls_.is_under_way(kRecordPurpose) && lane != Lane::kUrgent) return false;
-  // A deposed leader's last attempt may have been recorded after the takeover.
-  if (current() != nullptr && provisioning_.request.empty())
-    provisioning_.number = std::max(provisioning_.number, current()->provisioning.number);
+  follow_later_attempt();
   const std::string rest =
       status_text(gang, status, term_, schema_, mirror_.profile().protected_gpus, provisioning_);
   const GangRecord* old = current();

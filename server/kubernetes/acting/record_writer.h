@@ -47,6 +47,7 @@ class RecordWriter {
   static constexpr int kMostRefusals = 3;
 
   bool may_write();
+  void follow_later_attempt();
   /// Finds out from the Gang that was just written which fields its definition lacks.
   void note_schema(bool sent_restarts, bool sent_lost_node, bool sent_attempt);
 

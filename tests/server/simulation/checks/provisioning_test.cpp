@@ -166,6 +166,23 @@ TEST_F(Provisioning, AFailoverKeepsTheRequestAndDoesNotRestartTheTimeout) {
   EXPECT_EQ(number(gang_status("train"), {"provisioning", "failures"}), 1);
 }
 
+TEST_F(Provisioning, ANewLeaderContinuesAnAttemptThatWasRecordedAfterItsTakeover) {
+  respond_with(Response::kPending);
+  serve(options);
+  add_job({"train", 2});
+  run(10);
+  fail_over(options);
+  // These are the delayed writes of the first leader.
+  std::string request = name_of(only(kRequests));
+  server.erase(kRequests, request);
+  request.back() = '2';
+  server.patch("gangs", name_of(only("gangs")),
+               {{"status", {{"provisioning", {{"attempt", 2}, {"request", request}}}}}});
+  run(10);
+  EXPECT_EQ(number(gang_status("train"), {"provisioning", "attempt"}), 2);
+  EXPECT_EQ(name_of(only(kRequests)), request);
+}
+
 /// The leader dies right after its first write, in the next test after its second, and so on.
 struct ProvisioningWithFailover : Provisioning, testing::WithParamInterface<int> {};
 INSTANTIATE_TEST_SUITE_P(Each, ProvisioningWithFailover, testing::Range(1, 11));
