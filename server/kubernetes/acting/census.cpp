@@ -129,6 +129,16 @@ void add_member_rules(const Mirror& mirror, const SlotTracker& slots, core::Gang
   }
 }
 
+/// An elastic gang does not have to wait for pods that have no node, such as those that are larger
+/// than their template.
+bool is_ready_without_open_slots(const core::WorkloadState& gang, const SlotTracker& slots,
+                                 const Census& pods) {
+  const std::vector<std::int64_t>& sound = slots.result().sound;
+  const std::int64_t expected = std::accumulate(sound.begin(), sound.end(), std::int64_t{0});
+  return expected > 0 && expected < pods.slots && pods.ready >= expected &&
+         core::meets_minimum(gang.workload->gang, slots.facts(), sound);
+}
+
 }  // namespace
 
 bool has_larger_pod(const core::Slot& slot) {
@@ -260,6 +270,7 @@ bool counts_as_ready(const Mirror& mirror, const core::WorkloadState& gang,
                      const SlotTracker& slots, const Census& pods, bool only_batch_jobs) {
   if (gang.admission->pods() == 0) return true;
   if (only_batch_jobs && !ingest::is_batch_job(*gang.workload)) return pods.bound > 0;
+  if (is_ready_without_open_slots(gang, slots, pods)) return true;
   const Job* job = mirror.job(*gang.workload);
   if (job != nullptr && makes_all_pods_at_once(*gang.workload))
     return job->completions.in_turns && pods.ready + job->completions.succeeded >= pods.slots;

@@ -90,6 +90,23 @@ TEST_F(Deadlines, OnlyBatchJobsMustGetReadyUnderTheChartsScope) {
   EXPECT_EQ(gang_status("db")["ready"], "0/1");
 }
 
+TEST_F(Deadlines, AnElasticJobDoesNotTimeOutForPodsThatAreLargerThanTheirSlots) {
+  add_queue("a", 12);
+  workloads.limit_pods("train", 2);  // The first two pods get the quota that is left.
+  workloads.inject("train", [](Json& made) {
+    made["spec"]["containers"][0]["resources"]["limits"][kGpu] = "4";
+  });
+  serve({.configuration = "waitForPodsReady: {timeout: 1m}"});
+  add_job({.name = "train", .pods = 4, .way = Way::kSuspend, .gpus = 2, .minimum = 1});
+  run(10);
+  const std::set<std::string> pods = running("train");
+  EXPECT_THAT(pods, SizeIs(2));
+  workloads.limit_pods("train", 4);
+  run(120);
+  EXPECT_EQ(running("train"), pods);
+  EXPECT_EQ(open_slots(slots_of(gang_status("train")["admission"])), 2) << gang_status("train");
+}
+
 TEST_F(Deadlines, AJobThatNeedsNoPodDoesNotTimeOut) {
   add_job({"failing", 1});
   workloads.fail_job("failing");
