@@ -89,7 +89,9 @@ void Autoscaler::check_creation(const Json& request) {
   const Json& gang = gang_of(request);
   const std::string what = "the request " + name_of(request);
   if (gang.is_null()) return;  // The garbage collector deletes it.
-  if (admission_of(gang).is_null() || request_of(gang) != name_of(request)) {
+  // A gang that has run orders no more nodes, and gives back the quota of its finished pods.
+  const bool has_run = field(gang, {"status", "requeueState", "progress", "ran"}) == true;
+  if (admission_of(gang).is_null() || request_of(gang) != name_of(request) || has_run) {
     late_.insert(name_of(request));
     if (cluster_.network.lag.is_raised()) return cluster_.network.pass(kArrivedLate);
     return cluster_.checker.report(2, what + " has no reserved quota");

@@ -20,13 +20,6 @@ std::int64_t open_slots_of(const Json& gang) {
   return is_admitted(gang) ? open_slots(slots_of(admission_of(gang))) : 0;
 }
 
-/// Counts the open slots for which no node is held, apart from the one that another gang takes.
-std::int64_t unserved_slots(const Json& gang, const std::string& taken) {
-  std::vector<std::string> held = hosts_in(promise_of(gang));
-  std::erase(held, taken);
-  return open_slots_of(gang) - std::ssize(held);
-}
-
 std::set<std::string> kept_nodes(const Json& gang) {
   std::set<std::string> nodes;
   for (const RecordedSlot& slot : slots_of(admission_of(gang))) {
@@ -44,6 +37,15 @@ bool has_open_slot(const Json& gang, const Json& pod) {
     }
   }
   return false;
+}
+
+/// Returns true if the pod has no node, and the slot of its own rank is open.
+bool awaits_open_slot(const Json& gang, const Json& pod) {
+  const std::vector<RecordedSlot> slots = slots_of(admission_of(gang));
+  return is_live(pod) && node_of(pod).empty() &&
+         std::any_of(slots.begin(), slots.end(), [&](const RecordedSlot& slot) {
+           return slot.open && slot.rank == index_of(pod);
+         });
 }
 
 }  // namespace
@@ -97,6 +99,23 @@ std::set<std::string> RepairChecker::required_racks(const Json& damaged, const J
   return racks;
 }
 
+/// Counts the open slots that may need a node of that rack and hold none. A held node that another
+/// gang takes does not count as held.
+std::int64_t RepairChecker::unserved_slots(const Json& gang, const std::string& rack,
+                                           const std::string& taken) {
+  std::int64_t held_here = 0, held_elsewhere = 0, pods_elsewhere = 0;
+  for (const std::string& node : hosts_in(promise_of(gang))) {
+    if (node != taken) ++(rack_of(server_.get("nodes", node)) == rack ? held_here : held_elsewhere);
+  }
+  for (const std::string& name : workloads_.pods_of(app_of_gang(gang))) {
+    const Json& pod = server_.get("pods", name);
+    if (!awaits_open_slot(gang, pod)) continue;
+    const std::set<std::string> racks = required_racks(gang, pod);
+    if (!racks.empty() && !racks.contains(rack)) ++pods_elsewhere;
+  }
+  return open_slots_of(gang) - held_here - std::max(held_elsewhere, pods_elsewhere);
+}
+
 bool RepairChecker::could_use(const Json& damaged, const Json& node, const Json& taker) {
   const std::string app = app_of_gang(damaged);
   if (workloads_.nodes().was_unbindable(name_of(node))) return false;
@@ -144,7 +163,8 @@ void RepairChecker::check_move(const Json& repaired, const std::string& node, co
 void RepairChecker::check_passed_over(const std::string& node, const Json& damaged,
                                       const std::string& violation) {
   const std::int64_t since = open_since_.at(name_of(damaged));
-  if (unserved_slots(damaged, node) <= 0) return network_.pass(kHoldsOthers);
+  const std::string rack = rack_of(server_.get("nodes", node));
+  if (unserved_slots(damaged, rack, node) <= 0) return network_.pass(kHoldsOthers);
   if (preempted_at_.contains(node) && preempted_at_[node] >= network_.loop.now() - Lag::kUsual)
     return network_.pass(kFreedForPreemptor);
   if (since >= network_.lag.horizon()) return network_.pass(kOpenedLately);
@@ -152,7 +172,7 @@ void RepairChecker::check_passed_over(const std::string& node, const Json& damag
   network_.loop.after(Lag::kUsual, [=, this, other = name_of(damaged)] {
     // If the node is still held, it has room for both.
     const bool is_unchanged = open_since_.contains(other) && open_since_[other] == since &&
-                              unserved_slots(server_.get("gangs", other), "") > 0;
+                              unserved_slots(server_.get("gangs", other), rack, "") > 0;
     is_unchanged ? network_.report(8, violation) : network_.pass(kServedElsewhere);
   });
 }

@@ -29,6 +29,12 @@ bool has_node(const Json& admission, const std::string& node) {
   return std::count(hosts.begin(), hosts.end(), node) > 0;
 }
 
+/// Guarantee 9 is about these Jobs.
+bool runs_all_ranks_together(const Json& job) {
+  return !job.is_null() && wanted_pods(job) > 0 &&
+         size_of(job) == number(job, {"spec", "completions"});
+}
+
 /// Only for these does the checker know all that decides whether they fit.
 bool is_plain(const Json& job, const Json& pod) {
   return gpus_of(pod) == kGpusPerNode && gpus_of(job["spec"]["template"]) == kGpusPerNode &&
@@ -47,13 +53,12 @@ RestartChecker::RestartChecker(Network& network, Workloads& workloads, ClusterPa
 void RestartChecker::look() {
   for (const auto& [name, gang] : server_.all("gangs")) {
     const Json& job = server_.get("jobs", owner_of(gang));
-    const std::int64_t wanted = job.is_null() ? 0 : wanted_pods(job);
-    if (wanted == 0 || size_of(job) != number(job, {"spec", "completions"})) {
+    if (!runs_all_ranks_together(job)) {
       runs_.erase(owner_of(gang));
       continue;
     }
     const std::int64_t running = past_.running(name_of(job));
-    if (running < wanted && !runs_.contains(name_of(job))) continue;
+    if (running < wanted_pods(job) && !runs_.contains(name_of(job))) continue;
     const auto [known, is_new] = runs_.try_emplace(name_of(job));
     Run& run = known->second;
     // It may have run for a moment and restarted since its admission.
@@ -97,7 +102,8 @@ void RestartChecker::follow(const std::string& resource, const Json& before, con
   };
   if (is_admitted(after) && admitted_at(after) == admitted_at(before)) return;
   Run& run = found->second;
-  const bool restarts = run.was_whole && past_.running(found->first) == 0;
+  const bool restarts = run.was_whole && past_.running(found->first) == 0 &&
+                        runs_all_ranks_together(server_.get("jobs", found->first));
   if (restarts && text(after, {"status", "phase"}) == "Evicting") check_end(before, after, run);
   run = {.stopped = run.stopped, .left = loop_.now()};
 }
