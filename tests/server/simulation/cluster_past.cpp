@@ -14,7 +14,7 @@ void ClusterPast::follow(const std::string& resource, const Json& before, const 
       resource == "pods"
           ? node_of(before) != node_of(after) || gpus_of(before) != gpus_of(after)
           : resource == "gangs" || resource == "workloads" || resource == "clusterqueues";
-  if (changes_charge) note_borrowing();
+  if (changes_charge) note_charges();
   if (protected_gpus_ > 0 && (resource == "nodes" || resource == "gangs")) note_lost_nodes();
   if (is_idle_check(object) || name_of(object) == "idle") note_idle_checks();
   if (resource == "pods") return note_pod(before, after);
@@ -77,10 +77,14 @@ void ClusterPast::note_lost_nodes() {
   }
 }
 
-void ClusterPast::note_borrowing() {
+void ClusterPast::note_charges() {
   std::map<std::string, std::int64_t> charged = charged_gpus();
   for (const auto& [name, queue] : server_.all("clusterqueues"))
     note(borrowed_.try_emplace(name, kNever).first->second, charged[name] > nominal_gpus(queue));
+  for (const auto& [queue, gpus] : charged_) {
+    if (gpus > charged[queue]) refunds_.push_back({loop_.now(), queue, gpus - charged[queue]});
+  }
+  charged_ = std::move(charged);
 }
 
 void ClusterPast::note_idle_checks() {
@@ -299,6 +303,12 @@ std::map<std::string, std::int64_t> ClusterPast::charged_gpus() {
     if (!node_of(pod).empty() && !empty_slots.extract({app_of(pod), node_of(pod)}))
       charged[text(pod, {"metadata", "annotations", "tessera.dev/cluster-queue"})] += gpus_of(pod);
   }
+  return charged;
+}
+
+std::map<std::string, std::int64_t> ClusterPast::charged_since(std::int64_t time) {
+  std::map<std::string, std::int64_t> charged = charged_gpus();
+  for (const Refund& each : refunds_) charged[each.queue] += each.time >= time ? each.gpus : 0;
   return charged;
 }
 

@@ -62,13 +62,21 @@ class ClusterPast {
   std::map<std::string, std::int64_t> booked_gpus();
   /// Returns by queue at least the GPUs that admissions, promises and pods are charged for.
   std::map<std::string, std::int64_t> charged_gpus();
+  /// Returns charged_gpus() together with the GPUs that the queues have given back since that time.
+  std::map<std::string, std::int64_t> charged_since(std::int64_t time);
   /// Returns true if the queue can get that many GPUs more without borrowing.
   bool has_own_quota(const std::string& queue, std::int64_t gpus,
                      std::map<std::string, std::int64_t> charged);
 
  private:
+  struct Refund {
+    std::int64_t time = 0;
+    std::string queue;
+    std::int64_t gpus = 0;
+  };
+
   void follow(const std::string& resource, const Json& before, const Json& after);
-  void note_borrowing();
+  void note_charges();
   void note_idle_checks();
   void note_node(const Json& before, const Json& after);
   void note_pod(const Json& before, const Json& after);
@@ -91,7 +99,8 @@ class ClusterPast {
   Workloads& workloads_;
   std::map<std::string, WorkloadPast> by_workload_, by_replica_;
   std::map<std::string, NodePast> by_node_;
-  std::map<std::string, std::int64_t> by_resource_, borrowed_;
+  std::map<std::string, std::int64_t> by_resource_, borrowed_, charged_;
+  std::vector<Refund> refunds_;
   std::int64_t protected_gpus_ = 0;
 };
 

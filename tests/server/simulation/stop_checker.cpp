@@ -14,11 +14,14 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kLossUnseen{"displacement", "a node has failed before any Gang showed the admission", 3},
     kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
+    kQuotaFreedLately{"victim", "the preemptor has got its quota within the lag", 0.1},
+    kPromiseReplaced{"victim", "its node has failed before a Gang showed the promise", 0.1},
     kPromiseUnseen{"victim", "no Gang has shown the room of the preemptor", 2},
     kBorrowsUnseen{"stop", "the victim's queue borrows through a decision that is not written yet",
                    0.5},
-    kChargedTwice{"stop",
-                  "the victim's pods have outgrown their slots, and count twice for a moment", 0.1},
+    kChargedTwice{
+        "stop",
+        "pods of the victim's queue have outgrown their slots, and count twice for a moment", 0.1},
     kVictimDeleted{"stop", "the victim is deleted, and its pods outlast the held room", 0.2},
     kGrowthTaken{"victim", "the preemptor gets room that was held for the victim to grow", 0.2},
     kPreemptorChanged{"stop", "the preemptor is changed or held later", 4},
@@ -189,6 +192,15 @@ bool StopChecker::may_preempt(const WorkloadPast& preemptor, const WorkloadPast&
   return false;
 }
 
+bool StopChecker::has_new_claims(const std::string& victim, std::int64_t since) {
+  const std::set<std::string>& queues = past_.workload(victim).queues;
+  return std::any_of(past_.workloads().begin(), past_.workloads().end(), [&](const auto& each) {
+    const Json& spec = field(workloads_.owner(each.first), {"spec", "template", "spec"});
+    return each.second.queues == queues && each.second.started_pod >= since &&
+           spec.contains("resourceClaims");
+  });
+}
+
 void StopChecker::check_preemption(const std::string& victim, const Statement& stated) {
   const std::string& message = stated.message;
   Preemption stop{victim, {}, loop_.now(), network_.lag.horizon()};
@@ -204,11 +216,13 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
     if (may_preempt(past, past_.workload(victim), stated.horizon)) stop.preemptors.push_back(name);
     is_in_cohort = is_in_cohort || may_preempt(past, past_.workload(victim), kNever);
   }
-  const bool has_new_claims =
-      past_.workload(victim).started_pod >= stated.horizon &&
-      !field(workloads_.owner(victim), {"spec", "template", "spec", "resourceClaims"}).is_null();
-  if (stop.preemptors.empty() && is_in_cohort && has_new_claims)
+  if (stop.preemptors.empty() && is_in_cohort && has_new_claims(victim, stated.horizon))
     return network_.pass(kChargedTwice);
+  // A Job can grow by borrowing, and lose that growth to the preemptor in the same instant.
+  const Json& job = server_.get("jobs", victim);
+  const std::int64_t slots = std::ssize(stated.slots) + std::ssize(stated.shed);
+  const bool may_grow = !job.is_null() && slots > 0 && slots < wanted_pods(job);
+  if (stop.preemptors.empty() && is_in_cohort && may_grow) return network_.pass(kBorrowsUnseen);
   if (stop.preemptors.empty() && is_in_cohort)
     return loop_.after(kLongestStop, [=, this] { check_later_borrower(stop, message); });
   if (stop.preemptors.empty())
@@ -262,8 +276,10 @@ void StopChecker::note_promise(const Json& gang) {
   for (const std::string& node : hosts_in(admission_of(gang))) admitted_[app][node] = loop_.now();
   if (!awaits_victims(gang)) return;
   for (const std::string& node : hosts_in(promise_of(gang))) promised_[app][node] = loop_.now();
-  if (!past_.has_own_quota(text(promise_of(gang), {"clusterQueue"}), 0, past_.charged_gpus()))
-    lacked_quota_[app] = loop_.now();
+  const std::string& queue = text(promise_of(gang), {"clusterQueue"});
+  if (!past_.has_own_quota(queue, 0, past_.charged_gpus())) lacked_quota_[app] = loop_.now();
+  if (!past_.has_own_quota(queue, 0, past_.charged_since(network_.lag.horizon())))
+    lacked_quota_lately_[app] = loop_.now();
 }
 
 void StopChecker::check_need(const std::string& victim, const std::string& preemptor,
@@ -285,6 +301,12 @@ void StopChecker::check_need(const std::string& victim, const std::string& preem
       return network_.pass(kGrowthTaken);
   }
   if (lacked_quota_[preemptor] >= stated.horizon) return network_.pass(kQuotaNeeded);
+  if (lacked_quota_lately_[preemptor] >= stated.horizon) return network_.pass(kQuotaFreedLately);
+  const auto has_failed = [&](const RecordedSlot& slot) {
+    return past_.node(slot.node).unhealthy >= stated.horizon;
+  };
+  if (std::any_of(stated.slots.begin(), stated.slots.end(), has_failed))
+    return network_.pass(kPromiseReplaced);
   network_.report(
       3, victim + " is stopped, although " + preemptor + " needs neither its nodes nor its quota");
 }

@@ -39,6 +39,8 @@ class StopChecker {
   std::int64_t deadline_of(const std::string& name, const Statement& stated);
   void check_missing_pod(const std::string& name, const Statement& stated);
   bool spares_fit(const std::string& name, const Statement& stated);
+  /// Returns true if a pod with claims has started in the victim's queue since that time.
+  bool has_new_claims(const std::string& victim, std::int64_t since);
   void check_preemption(const std::string& victim, const Statement& stated);
   void check_displacement(const std::string& victim, const Statement& stated);
   void follow_up(const Preemption& stop, const Statement& stated);
@@ -60,6 +62,8 @@ class StopChecker {
   /// These say by workload when each node was last promised to it, and when it last lacked quota.
   std::map<std::string, std::map<std::string, std::int64_t>> promised_, admitted_;
   std::map<std::string, std::int64_t> lacked_quota_;
+  /// This also counts the quota that was given back within the lag before a promise.
+  std::map<std::string, std::int64_t> lacked_quota_lately_;
   /// This says by queue when one of its Workloads last preempted another one.
   std::map<std::string, std::int64_t> promised_in_;
   /// With reclaimIgnoresBudgets, the last victim of a preemptor is deleted later than the others.
