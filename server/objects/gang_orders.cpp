@@ -56,7 +56,7 @@ void hold_slots(std::shared_ptr<const core::Admission> held,
 
 /// The gang drops a decision that its Workload does not show, and will not.
 void take_back_decision(const core::GangOrder& order, core::WorkloadState& gang, std::int64_t now) {
-  const std::int64_t since = gang.since;
+  const std::int64_t since = gang.since, lost_since = gang.lost_since;
   release(gang, now);
   gang.promise = nullptr;
   gang.eviction.reset();
@@ -67,6 +67,9 @@ void take_back_decision(const core::GangOrder& order, core::WorkloadState& gang,
   gang.admission = order.admission;
   gang.theirs = true;
   gang.since = since;
+  if (!order.lost_node) return;
+  gang.lost_since = lost_since;
+  take_unhealthy_nodes(gang, *gang.workload, now);
 }
 
 void cancel_eviction(core::WorkloadState& gang) {
@@ -161,6 +164,25 @@ void settle_slots(core::WorkloadState& gang) {
   for (const auto& [host, pods] : open)
     gang.broken.push_back(
         {.host = host, .cause = core::BrokenHost::Cause::kListed, .pods = pods, .lost = true});
+}
+
+void take_unhealthy_nodes(core::WorkloadState& gang, const core::Workload& workload,
+                          std::int64_t now) {
+  gang.broken.clear();
+  const std::vector<std::string>& listed = workload.status.unhealthy_nodes;
+  std::map<topology::Symbol, std::int64_t, topology::ByText> lost;
+  for (const core::PodSetAssignment& pod_set : gang.admission->pod_sets) {
+    if (listed.empty() || !pod_set.names_hosts()) continue;
+    for (const auto domain : pod_set.domains) {
+      if (std::count(listed.begin(), listed.end(), domain.values.back().view()) > 0)
+        lost[domain.values.back()] += domain.pods;
+    }
+  }
+  for (const auto& [host, pods] : lost)
+    gang.broken.push_back(
+        {.host = host, .cause = core::BrokenHost::Cause::kListed, .pods = pods, .lost = true});
+  if (lost.empty() || gang.lost_since == INT64_MIN)
+    gang.lost_since = lost.empty() ? INT64_MIN : now;
 }
 
 void release(core::WorkloadState& gang, std::int64_t now) {

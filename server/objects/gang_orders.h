@@ -15,6 +15,11 @@ void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::
 /// as lost.
 void settle_slots(core::WorkloadState& gang);
 
+/// Lists as lost the hosts of an admitted gang that Kueue has put into the Workload's
+/// unhealthyNodes.
+void take_unhealthy_nodes(core::WorkloadState& gang, const core::Workload& workload,
+                          std::int64_t now);
+
 /// The gang gives back what it holds.
 void release(core::WorkloadState& gang, std::int64_t now);
 

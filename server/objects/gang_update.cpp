@@ -81,26 +81,6 @@ bool take_given(core::WorkloadState& gang, const core::WorkloadStatus& status, C
   return true;
 }
 
-/// In a cluster, Kueue finds the hosts of a Workload that must be replaced.
-void take_unhealthy_nodes(core::WorkloadState& gang, const core::Workload& workload,
-                          std::int64_t now) {
-  gang.broken.clear();
-  const std::vector<std::string>& listed = workload.status.unhealthy_nodes;
-  std::map<topology::Symbol, std::int64_t, topology::ByText> lost;
-  for (const core::PodSetAssignment& pod_set : gang.admission->pod_sets) {
-    if (listed.empty() || !pod_set.names_hosts()) continue;
-    for (const auto domain : pod_set.domains) {
-      if (std::count(listed.begin(), listed.end(), domain.values.back().view()) > 0)
-        lost[domain.values.back()] += domain.pods;
-    }
-  }
-  for (const auto& [host, pods] : lost)
-    gang.broken.push_back(
-        {.host = host, .cause = core::BrokenHost::Cause::kListed, .pods = pods, .lost = true});
-  if (lost.empty() || gang.lost_since == INT64_MIN)
-    gang.lost_since = lost.empty() ? INT64_MIN : now;
-}
-
 bool names_workload_class(const core::Workload& workload) {
   return !workload.priority_class.empty() && !workload.pod_priority_class;
 }

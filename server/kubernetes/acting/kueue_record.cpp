@@ -14,6 +14,8 @@ constexpr int kDenialsBeforePause = 3;
 core::GangOrder taking_back(const KueueWorkload& workload) {
   core::GangOrder order;
   order.admission = admission_of(workload);
+  // These nodes must still be replaced, although the Workload will not change again.
+  order.lost_node = workload.has_unhealthy_nodes && workload.delegated && !workload.evicted;
   return order;
 }
 

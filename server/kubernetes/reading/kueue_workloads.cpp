@@ -111,6 +111,7 @@ void KueueWorkloads::put(const Resource& resource, const Name& name, Value objec
   read.preempted = read.evicted && ingest::condition_is_true(status, "Preempted");
   read.admissible = !read.holds && is_admissible(object);
   read.refused = status["resourceRequests"].size() > 0;
+  read.has_unhealthy_nodes = status["unhealthyNodes"].size() > 0;
   read.seen = tick;
   read.waits_since = now;
   if (!read.holds && is_awaited_victim(name)) {

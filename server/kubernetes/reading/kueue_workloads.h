@@ -32,6 +32,7 @@ struct KueueWorkload {
   bool admissible = false;  // It waits, and nothing but room and quota keeps it from an admission.
   bool refused = false;     // Kueue has written why it does not admit it.
   bool delegated = false;
+  bool has_unhealthy_nodes = false;
 
   std::uint64_t seen = 0;  // This is the Mirror::tick() of this version.
   /// This is the tick at which it was seen to get its admission in a delegated queue, or 0.

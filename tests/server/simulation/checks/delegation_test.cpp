@@ -176,6 +176,38 @@ TEST_F(Delegation, AnUnhealthyNodeIsReplacedAtItsRankOrTheWorkloadIsEvicted) {
   EXPECT_THAT(events("job"), HasSubstr("NodeFailures"));
 }
 
+TEST_F(Delegation, AnUnhealthyNodeIsStillReplacedAfterAPreemptionIsTakenBack) {
+  serve();
+  kueue.submit(plain("job", 3));
+  run(5);
+  refuse({"patch", "/workloads/job/"}, 503);
+  kueue.submit(plain("urgent", 2), 5);
+  run(5);
+  server.erase("nodes", "r-1");
+  run(5);
+  server.erase("workloads", "urgent");
+  run(10);
+  allow_all();
+  run(30);
+  EXPECT_THAT(hosts("job"), ElementsAre("r-0", "r-3", "r-2"));
+  EXPECT_THAT(running("job"), SizeIs(3));
+}
+
+TEST_F(Delegation, AnUnhealthyNodeIsReplacedWhenTheWriteIsNoLongerDenied) {
+  serve();
+  kueue.submit(plain("job", 3));
+  run(5);
+  refuse({"patch", "/workloads/job/"}, 403);
+  server.erase("nodes", "r-1");
+  run(10);
+  const std::int64_t before = network.activity();
+  run(100);
+  EXPECT_LT(network.activity() - before, 100);
+  allow_all();
+  run(30);
+  EXPECT_THAT(hosts("job"), ElementsAre("r-0", "r-3", "r-2"));
+}
+
 TEST_F(Delegation, ALateAdmissionOfADeposedLeaderIsBookedIfItFitsAndElseEvicted) {
   for (const bool fits : {true, false}) {
     Cluster own;
