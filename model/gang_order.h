@@ -53,7 +53,9 @@ struct GangOrder {
 
   /// An order with the ledger of an earlier leader concerns no single gang.
   std::shared_ptr<const UseRecord> use = {};
-  bool lost_node = false;  // With kAdopt, this is WorkloadState::lost_node.
+  /// With kAdopt, this is WorkloadState::lost_node. For a Workload of Kueue, it says that the
+  /// unhealthy nodes of its status must still be replaced.
+  bool lost_node = false;
   std::optional<WorkloadCheck> check = {};
   std::vector<BudgetCount> budget_counts = {};  // An order with these concerns no single gang.
 };
