@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "actors/cache/seats.h"
 #include "model/grown.h"
 #include "model/held_at_start.h"
 #include "topology/held_spares.h"
@@ -246,15 +245,15 @@ void ClusterCache::note_use(const PodRecord& pod, topology::NodeId node, int sig
   });
 }
 
-void ClusterCache::count_quota(const PodRecord& pod, bool counts) {
-  const std::span<const Held::Quota> moves = current_->count_quota(pod, counts);
+void ClusterCache::count_quota(const PodRecord& pod, bool counts, const Amounts& credit) {
+  const std::span<const Held::Quota> moves = current_->count_quota(pod, counts, credit);
   if (moves.empty()) return;
   changes_.quota = true;
   if (watcher_ == nullptr) return;
   watcher_->changed([&](ClusterUsage& copy) {
     for (const auto& [queue, column, amount] : moves) {
-      counts ? copy.scratch_ledger().add(queue, column, amount)
-             : copy.scratch_ledger().remove(queue, column, -amount);
+      amount > 0 ? copy.scratch_ledger().add(queue, column, amount)
+                 : copy.scratch_ledger().remove(queue, column, -amount);
     }
   });
 }
@@ -544,6 +543,7 @@ void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admi
   const bool stood_for = admitted != nullptr && has_domains(*admitted->admission) &&
                          profile_.pod_usage == config::PodUsage::kAll;
   std::vector<const PodRecord*> counted = pods;
+  SlotCredit credit;
   if (stood_for) {
     const std::vector<const PodRecord*> to_seat = pods_to_seat(*admitted->workload, pods);
     const std::set<const PodRecord*> seats(to_seat.begin(), to_seat.end());
@@ -552,16 +552,14 @@ void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admi
         find_strays(*cluster_, near != nullptr ? *near : current_->held().at(admitted->gang),
                     *admitted->workload, *admitted->admission, to_seat);
     counted.insert(counted.end(), strays.begin(), strays.end());
+    credit.add(*cluster_, *admitted->workload, *admitted->admission, to_seat, strays);
   }
   for (const PodRecord* pod : counted) current_->count_pod(*pod, profile_.pod_usage);
 
   for (std::size_t i = 0; i < pods.size(); ++i) {
     const bool counts = current_->counts(*pods[i]);
-    if (pods[i]->charge) {
-      const bool is_unpaid_stray =
-          stood_for && counts && !is_paid_by_open_slot(*cluster_, *admitted->admission, *pods[i]);
-      count_quota(*pods[i], admitted == nullptr || is_unpaid_stray);
-    }
+    if (pods[i]->charge)
+      count_quota(*pods[i], admitted == nullptr || (stood_for && counts), credit.of(*pods[i]));
     if (before[i].has_value() == counts) continue;
     touched_.push_back(before[i] ? *before[i] : *cluster_->find_node(pods[i]->node.view()));
     note_use(*pods[i], touched_.back(), counts ? 1 : -1);

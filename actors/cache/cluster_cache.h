@@ -152,7 +152,7 @@ class ClusterCache {
   void note_freed(topology::NodeId node, const Amounts& freed);
   /// `sign` is 1 for a pod that is counted from now on, and -1 for one that no longer is.
   void note_use(const PodRecord& pod, topology::NodeId node, int sign);
-  void count_quota(const PodRecord& pod, bool counts);
+  void count_quota(const PodRecord& pod, bool counts, const Amounts& credit = {});
   /// Returns false if the claims cannot follow in place.
   bool follow_claims(const PodRecord& pod, bool runs);
   void index_pod(const PodRecord& pod);

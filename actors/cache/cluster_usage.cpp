@@ -7,9 +7,9 @@
 #include <set>
 #include <string>
 
-#include "actors/cache/seats.h"
 #include "actors/capacity/state_hash.h"
 #include "model/broken_invariant.h"
+#include "model/slots.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::core {
@@ -89,24 +89,20 @@ void ClusterUsage::count_pods(const SortedPods& pods,
   others_.rule = rule;
   if (pods.empty()) return;
   HoldersByKey assigned, holders;
-  std::map<std::string, const Admission*> damaged;
   for (const auto& [gang, admitted] : live) {
     if (has_domains(*admitted.admission)) {
       assigned.emplace(admitted.workload->key(), admitted.workload.get());
     }
     holders.emplace(admitted.workload->key(), admitted.workload.get());
-    if (admitted.admission->has_open_slots())
-      damaged.emplace(admitted.workload->key(), admitted.admission.get());
   }
-  const auto is_unpaid_stray = [&](const PodRecord& pod) {
-    if (!pod.charge || !counts(pod)) return false;
-    const auto own = damaged.find(pod.workload);
-    return own == damaged.end() || !is_paid_by_open_slot(*cluster_, *own->second, pod);
-  };
+  const SlotCredit credit = slot_credit(pods, live);
   std::vector<const PodRecord*> lone;
   for (const PodPtr& each : pods) {
     const PodRecord& pod = *each;
-    if (pod.uses_quota()) count_quota(pod, !stands_for(holders, pod) || is_unpaid_stray(pod));
+    if (pod.uses_quota()) {
+      const bool is_stray = pod.charge && counts(pod);
+      count_quota(pod, is_stray || !stands_for(holders, pod), credit.of(pod));
+    }
     // An assignment counts in place of its pods, except under Kueue's rule.
     const bool stood_for = rule == config::PodUsage::kAll && stands_for(assigned, pod);
     if (stood_for && !counts(pod)) {
@@ -123,6 +119,26 @@ void ClusterUsage::count_pods(const SortedPods& pods,
     }
   }
   count_lone_pods(lone, accounting);
+}
+
+/// So far only the strays of the admissions count by themselves.
+SlotCredit ClusterUsage::slot_credit(const SortedPods& pods,
+                                     const std::unordered_map<GangId, Admitted>& live) const {
+  SlotCredit credit;
+  if (others_.counted.empty()) return credit;
+  std::unordered_map<std::string_view, std::vector<const PodRecord*>> strays, members;
+  for (const PodPtr& pod : pods) {
+    if (pod->workload.empty()) continue;
+    members[pod->workload].push_back(pod.get());
+    if (counts(*pod)) strays[pod->workload].push_back(pod.get());
+  }
+  for (const auto& [gang, admitted] : live) {
+    const auto own = strays.find(admitted.workload->key());
+    if (own == strays.end()) continue;
+    credit.add(*cluster_, *admitted.workload, *admitted.admission,
+               pods_to_seat(*admitted.workload, members.at(own->first)), own->second);
+  }
+  return credit;
 }
 
 /// Counts pods without a workload. Each node has many, so it is looked up and charged only once.
@@ -220,15 +236,13 @@ std::optional<topology::NodeId> ClusterUsage::discount_pod(const PodRecord& pod)
   return node;
 }
 
-std::span<const Held::Quota> ClusterUsage::count_quota(const PodRecord& pod, bool counts) {
+std::vector<Held::Quota> ClusterUsage::quota_of(const PodRecord& pod, const Amounts& credit) const {
   const std::optional<QuotaNode> queue =
       ledger_.queue(pod.charge ? pod.charge->cluster_queue : pod.kai_queue.str());
-  const std::pair key(pod.namespace_name, pod.name);
-  if (!queue || counts == others_.quota.contains(key)) return {};
-  if (!counts) others_.quota.erase(key);
+  if (!queue) return {};
   Held use;
   if (pod.charge) {
-    add_quota(*queue, pod.charge->flavors, pod.charge->quota, use);
+    add_quota(*queue, pod.charge->flavors, excess_over(pod.charge->quota, credit), use);
   } else {
     // The flavor does not matter: a KAI Queue counts all flavors together.
     for (const auto& [resource, amount] : pod.request) {
@@ -236,13 +250,26 @@ std::span<const Held::Quota> ClusterUsage::count_quota(const PodRecord& pod, boo
         use.quota.push_back({*queue, *column, amount});
     }
   }
-  for (const Held::Quota& part : use.quota) {
-    counts ? ledger_.add(*queue, part.column, part.amount)
-           : ledger_.remove(*queue, part.column, part.amount);
-    quota_moves_.push_back({*queue, part.column, counts ? part.amount : -part.amount});
-    if (counts) others_.quota[key].push_back(part);
+  return std::move(use.quota);
+}
+
+std::span<const Held::Quota> ClusterUsage::count_quota(const PodRecord& pod, bool counts,
+                                                       const Amounts& credit) {
+  const std::pair key(pod.namespace_name, pod.name);
+  std::vector<Held::Quota> before, after;
+  if (auto counted = others_.quota.extract(key)) before = std::move(counted.mapped());
+  if (counts) after = quota_of(pod, credit);
+  if (!after.empty()) others_.quota.emplace(key, after);
+  if (before == after) return {};
+  for (const auto& [queue, column, amount] : before) {
+    ledger_.remove(queue, column, amount);
+    quota_moves_.push_back({queue, column, -amount});
   }
-  return std::span(quota_moves_).last(use.quota.size());
+  for (const auto& [queue, column, amount] : after) {
+    ledger_.add(queue, column, amount);
+    quota_moves_.push_back({queue, column, amount});
+  }
+  return std::span(quota_moves_).last(before.size() + after.size());
 }
 
 Held ClusterUsage::empty_hands(const Workload& workload) {

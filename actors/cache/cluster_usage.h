@@ -23,6 +23,7 @@
 #include "actors/cache/accounting.h"
 #include "actors/cache/claims.h"
 #include "actors/cache/seating.h"
+#include "actors/cache/slot_credit.h"
 #include "actors/cache/spares.h"
 #include "actors/capacity/cluster.h"
 #include "actors/quota/ledger.h"
@@ -82,9 +83,10 @@ class ClusterUsage {
   bool counts(const PodRecord& pod) const;
   /// Undoes count_pod(), if the pod was counted.
   std::optional<topology::NodeId> discount_pod(const PodRecord& pod);
-  /// Counts the quota that a pod uses in a KAI Queue, or ends that. Returns the changes, which
-  /// are valid until the next call.
-  std::span<const Held::Quota> count_quota(const PodRecord& pod, bool counts);
+  /// Counts the quota that a pod uses by itself beyond `credit`, or ends that. Returns the changes,
+  /// which are valid until the next call.
+  std::span<const Held::Quota> count_quota(const PodRecord& pod, bool counts,
+                                           const Amounts& credit);
   /// What count_quota() did since the last call. Below zero: given back.
   std::vector<Held::Quota> take_quota_moves() { return std::move(quota_moves_); }
   /// Books a decision that was placed on these books.
@@ -143,6 +145,9 @@ class ClusterUsage {
   void add_variants(const Workload& workload, const Admission& admission, Held& held);
   void count_use(const Amounts& amounts, topology::NodeId node);
   void count_lone_pods(const std::vector<const PodRecord*>& pods, Accounting& accounting);
+  SlotCredit slot_credit(const SortedPods& pods,
+                         const std::unordered_map<GangId, Admitted>& live) const;
+  std::vector<Held::Quota> quota_of(const PodRecord& pod, const Amounts& credit) const;
   void book_lock(Symbol lock);
 
   const Cluster* cluster_;

@@ -51,6 +51,7 @@ struct Held {
     QuotaNode queue;
     QuotaColumn column;
     std::int64_t amount;
+    friend bool operator==(const Quota&, const Quota&) = default;
   };
   std::vector<std::shared_ptr<const PodRequest>> requests;  // by pod set
   std::vector<Pods> pods;

@@ -74,15 +74,4 @@ bool Seats::should_sit(const PodRecord& pod) const {
   return unplaced_.empty() || (among(known_, pod.request) && !among(unplaced_, pod.request));
 }
 
-bool is_paid_by_open_slot(const Cluster& cluster, const Admission& admission,
-                          const PodRecord& pod) {
-  const auto node = admission.has_open_slots() ? cluster.find_node(pod.node.view()) : std::nullopt;
-  if (!node) return false;
-  const Symbol host = cluster.nodes()[topology::index(*node)].hostname();
-  const std::vector<Slot> slots = slots_of(admission);
-  return std::any_of(slots.begin(), slots.end(), [&](const Slot& slot) {
-    return slot.wanted && slot.host == host && !exceeds(pod.request, slot.charged->request);
-  });
-}
-
 }  // namespace tessera::core

@@ -53,8 +53,4 @@ class Seats {
   Numbers at_cell_, at_node_;
 };
 
-/// Returns true if a pod without a seat is on the host of an open slot, whose quota therefore pays
-/// for it. A second charge would make its queue look like a borrower until the pod has ended.
-bool is_paid_by_open_slot(const Cluster& cluster, const Admission& admission, const PodRecord& pod);
-
 }  // namespace tessera::core

@@ -293,6 +293,49 @@ TEST(AdmissionsOfOddPods, APodOfAnotherPodSetTakesNoSeatOfThisOne) {
   EXPECT_EQ(told_text(planner.accounting()), "Elsewhere() a 1");
 }
 
+std::int64_t gpus_charged_to_pods(const ClusterUsage& books) {
+  std::int64_t gpus = 0;
+  for (const auto& [pod, parts] : books.others().quota) {
+    for (const Held::Quota& part : parts) gpus += part.amount;
+  }
+  return gpus;
+}
+
+void release_with_gpus(std::int64_t gpus, PodRecord& pod) {
+  pod.request.set(topology::gpu_resource(), gpus);
+  PodCharge charge{"q", {}, pod.request};
+  charge.flavors.set(topology::gpu_resource(), Symbol("f"));
+  pod.charge = std::make_shared<PodCharge>(std::move(charge));
+}
+
+/// Three slots of one GPU are on node a. Each of the three pods has one to three GPUs, on a or b.
+TEST(AdmissionsOfOddPods, ReleasedPodsPayOnlyForWhatTheSlotsOnTheirHostDoNotCover) {
+  const Inventory plain = inventory_of({"", kTwo, kHosts, {"f host a:3"}, "a:3", "", ""});
+  auto without = std::make_shared<Inventory>(plain);
+  without->pods = {};
+  EngineOptions options;
+  options.live = true;
+  LocalEngine engine(std::make_shared<const Definitions>(std::shared_ptr<const Inventory>(without)),
+                     options, {});
+  for (int choice = 0; choice < 6 * 6 * 6; ++choice) {
+    Inventory inventory = plain;
+    std::map<std::string, std::int64_t> gpus_on;
+    for (int i = 0, rest = choice; i < 3; ++i, rest /= 6) {
+      PodRecord& pod = inventory.pods.edit(static_cast<std::size_t>(i));
+      pod.node = topology::AskedText(rest % 6 < 3 ? "a" : "b");
+      release_with_gpus(1 + rest % 3, pod);
+      gpus_on[pod.node.str()] += 1 + rest % 3;
+      engine.submit(std::vector<Input>{PodUpdate{pod}});
+    }
+    engine.settle();
+    const PlannerState fresh(
+        std::make_shared<const Definitions>(std::make_shared<const Inventory>(inventory)), {});
+    const std::int64_t uncovered = std::max<std::int64_t>(0, gpus_on["a"] - 3) + gpus_on["b"];
+    ASSERT_EQ(gpus_charged_to_pods(fresh.worlds().current()), uncovered) << choice;
+    ASSERT_EQ(gpus_charged_to_pods(engine.planner().worlds().current()), uncovered) << choice;
+  }
+}
+
 TEST(AdmissionsOfALostQueue, HoldTheirNodesAndNoQuota) {
   Inventory inventory = inventory_of({"", kTwo, kHosts, {"f host a:8"}, "", "", ""});
   inventory.workloads.front().queue = "lost";

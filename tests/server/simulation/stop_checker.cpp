@@ -19,9 +19,6 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kPromiseUnseen{"victim", "no Gang has shown the room of the preemptor", 2},
     kBorrowsUnseen{"stop", "the victim's queue borrows through a decision that is not written yet",
                    0.5},
-    kChargedTwice{
-        "stop",
-        "pods of the victim's queue have outgrown their slots, and count twice for a moment", 0.1},
     kVictimDeleted{"stop", "the victim is deleted, and its pods outlast the held room", 0.2},
     kGrowthTaken{"victim", "the preemptor gets room that was held for the victim to grow", 0.2},
     kPreemptorChanged{"stop", "the preemptor is changed or held later", 4},
@@ -192,15 +189,6 @@ bool StopChecker::may_preempt(const WorkloadPast& preemptor, const WorkloadPast&
   return false;
 }
 
-bool StopChecker::has_new_claims(const std::string& victim, std::int64_t since) {
-  const std::set<std::string>& queues = past_.workload(victim).queues;
-  return std::any_of(past_.workloads().begin(), past_.workloads().end(), [&](const auto& each) {
-    const Json& spec = field(workloads_.owner(each.first), {"spec", "template", "spec"});
-    return each.second.queues == queues && each.second.started_pod >= since &&
-           spec.contains("resourceClaims");
-  });
-}
-
 void StopChecker::check_preemption(const std::string& victim, const Statement& stated) {
   const std::string& message = stated.message;
   Preemption stop{victim, {}, loop_.now(), network_.lag.horizon()};
@@ -216,8 +204,6 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
     if (may_preempt(past, past_.workload(victim), stated.horizon)) stop.preemptors.push_back(name);
     is_in_cohort = is_in_cohort || may_preempt(past, past_.workload(victim), kNever);
   }
-  if (stop.preemptors.empty() && is_in_cohort && has_new_claims(victim, stated.horizon))
-    return network_.pass(kChargedTwice);
   // A Job can grow by borrowing, and lose that growth to the preemptor in the same instant.
   const Json& job = server_.get("jobs", victim);
   const std::int64_t slots = std::ssize(stated.slots) + std::ssize(stated.shed);

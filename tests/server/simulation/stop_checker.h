@@ -39,8 +39,6 @@ class StopChecker {
   std::int64_t deadline_of(const std::string& name, const Statement& stated);
   void check_missing_pod(const std::string& name, const Statement& stated);
   bool spares_fit(const std::string& name, const Statement& stated);
-  /// Returns true if a pod with claims has started in the victim's queue since that time.
-  bool has_new_claims(const std::string& victim, std::int64_t since);
   void check_preemption(const std::string& victim, const Statement& stated);
   void check_displacement(const std::string& victim, const Statement& stated);
   void follow_up(const Preemption& stop, const Statement& stated);

@@ -65,6 +65,24 @@ TEST_F(ClaimedDevices, APodWaitsForItsBindingConditionsAsLongAsKubeScheduler) {
   EXPECT_THAT(events("train"), HasSubstr("BindTimeout"));
 }
 
+TEST_F(ClaimedDevices, AnAdapterInTwoClassesDoesNotMakeItsQueueBorrow) {
+  add_queue("a", 16, true);
+  add_queue("b", 16, true);
+  serve();
+  Json train = job_manifest({"train", 4});
+  Adapters::claim(train["spec"]["template"], "nic");
+  server.put("jobs", train);
+  run(25);
+  add_job({.name = "other", .queue = "b"});
+  run(25);
+  const std::set<std::string> before = running("train");
+  ASSERT_THAT(before, SizeIs(4));
+  server.delete_pod(*before.begin());
+  run(60);
+  EXPECT_THAT(running("train"), SizeIs(4));
+  EXPECT_THAT(events("train"), Not(HasSubstr("Preempted")));
+}
+
 TEST_F(ClaimedDevices, APodThatRestartsInPlaceGetsANodeThatDeclaresIt) {
   serve();
   server.patch("nodes", "r-2",
