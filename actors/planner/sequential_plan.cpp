@@ -369,7 +369,7 @@ class SequentialPlan {
   /// It searches on the books as they will be when all victims so far are gone.
   std::optional<Preemption> find_victims(const WindowItem& item, const Workload& workload,
                                          const PlanQueue& queue) {
-    if (!preemptor_.may_preempt(queue) || !preemptor_.could_make_room(workload, queue))
+    if (!preemptor_.may_preempt(queue) || !preemptor_.is_worth_searching(workload, queue))
       return std::nullopt;
     std::optional<Preemption> found;
     const auto search = [&] {

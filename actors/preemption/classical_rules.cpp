@@ -11,13 +11,16 @@ class ClassicalRules final : public Rules {
  public:
   ClassicalRules(const Contest& contest, const PreemptionPolicy& policy)
       : Rules(contest), policy_(policy) {
-    if (policy.within_cohort != PreemptionPolicy::Whom::kNever) add_others();
-    const std::vector<Candidate>& others = candidates();
-    const bool has_others = !others.empty();
-    const bool has_advantage = std::any_of(
-        others.begin(), others.end(), [](const auto& each) { return each.list == kHierarchical; });
     add_candidates(demand().queue, policy.within_queue, kOwn);
+    const std::size_t own = candidates().size();
+    if (policy.within_cohort != PreemptionPolicy::Whom::kNever) add_others();
+    const bool has_others = candidates().size() > own;
+    const bool has_advantage =
+        std::any_of(candidates().begin(), candidates().end(),
+                    [](const auto& each) { return each.list == kHierarchical; });
     sort_candidates();
+    // Within the nominal quota, both attempts are the same.
+    if (contest.skips_hopeless && ledger().fits_nominal(demand().queue, demand().use)) return;
     const bool is_below_nominal =
         std::all_of(demand().contested.begin(), demand().contested.end(), [&](QuotaColumn column) {
           return ledger().usage(demand().queue, column) < ledger().nominal(demand().queue, column);
@@ -50,8 +53,22 @@ class ClassicalRules final : public Rules {
  private:
   enum List : std::uint8_t { kHierarchical, kByPriority, kOwn };
 
-  /// A preemptor has the advantage over the gangs outside a subtree whose quota can carry it.
+  /// Returns true if the preemptor would exceed its nominal quota even without all candidates.
+  bool must_borrow() {
+    QuotaUse rest = demand().use;
+    for (const Candidate& each : candidates()) {
+      for (const Held::Quota& part : each.held->quota) {
+        if (const auto use = rest.find(part.column); use != rest.end()) use->second -= part.amount;
+      }
+    }
+    return !ledger().fits_nominal(demand().queue, rest);
+  }
+
+  /// A preemptor has the advantage over the gangs outside a subtree whose quota can carry it. The
+  /// candidates so far are those of its own queue.
   void add_others() {
+    const bool needs_advantage =
+        contest().skips_hopeless && !policy_.while_borrowing && must_borrow();
     QuotaUse rest = demand().use;
     bool advantage = false;
     for (QuotaNode from = demand().queue; ledger().has_parent(from);
@@ -63,6 +80,7 @@ class ClassicalRules final : public Rules {
         amount = std::max<std::int64_t>(0, amount - ledger().local_free(from, column));
       }
       advantage = advantage || carries;
+      if (needs_advantage && !advantage) continue;
       const std::span<const QuotaNode> siblings = ledger().children(*ledger().parent(from));
       for (std::vector open(siblings.begin(), siblings.end()); !open.empty();) {
         const QuotaNode node = open.back();

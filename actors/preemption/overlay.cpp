@@ -75,12 +75,11 @@ void Overlay::move_quota(const Candidate& candidate, int sign) {
 
 bool Overlay::has_quota(bool borrows) const {
   const Ledger& ledger = books_.ledger();
-  return std::all_of(demand_.use.begin(), demand_.use.end(), [&](const auto& each) {
-    const auto& [column, amount] = each;
-    return amount <= ledger.available(demand_.queue, column) &&
-           (borrows || topology::saturating_add(ledger.usage(demand_.queue, column), amount) <=
-                           ledger.nominal(demand_.queue, column));
-  });
+  const auto is_available = [&](const auto& each) {
+    return each.second <= ledger.available(demand_.queue, each.first);
+  };
+  return std::all_of(demand_.use.begin(), demand_.use.end(), is_available) &&
+         (borrows || ledger.fits_nominal(demand_.queue, demand_.use));
 }
 
 /// A gang of the preemptor's own queue lowers the available quota by exactly what it holds. That

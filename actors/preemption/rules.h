@@ -32,6 +32,7 @@ struct Contest {
   config::Victims victims = config::Victims::kKueue;
   const NewAdmissions* new_admissions = nullptr;
   bool only_for_own_quota = false;  // Gangs of other queues are not evicted for a share.
+  bool skips_hopeless = false;      // The rules leave out candidates and attempts that cannot help.
   /// If this is set, the candidates are among these gangs, which are ascending.
   std::optional<std::vector<const Holder*>> only = {};
 };

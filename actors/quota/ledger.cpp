@@ -275,6 +275,13 @@ std::int64_t Ledger::subtree(QuotaNode id, QuotaColumn column) const {
   return cell(id, column).subtree;
 }
 
+bool Ledger::fits_nominal(QuotaNode id, const QuotaUse& use) const {
+  return std::all_of(use.begin(), use.end(), [&](const auto& each) {
+    const Cell& at = cell(id, each.first);
+    return topology::saturating_add(at.usage, each.second) <= at.nominal;
+  });
+}
+
 std::int64_t Ledger::local(QuotaNode id, QuotaColumn column) const {
   const Cell& at = cell(id, column);
   if (!at.lending_limit || !has_parent(id)) return 0;

@@ -64,6 +64,8 @@ class Ledger {
   bool borrows(QuotaNode id, QuotaColumn column) const {
     return usage(id, column) > subtree(id, column);
   }
+  /// Returns true if the queue can take all this without exceeding its nominal quota.
+  bool fits_nominal(QuotaNode queue, const QuotaUse& use) const;
   std::int64_t weight(QuotaNode id) const { return node(id).weight; }
   bool is_kai(QuotaNode id) const { return node(id).is_kai; }
 

@@ -37,6 +37,8 @@ struct EngineOptions {
   std::optional<config::FairUse> fair_use = {};
   std::shared_ptr<const UseLedger> past_use = {};  // The ledger starts empty if this is null.
   BudgetCountsPtr budget_counts = std::make_shared<BudgetCounts>();
+  /// Hopeless and repeated searches for victims are left out. No decision depends on it.
+  bool skips_searches = true;
 };
 
 }  // namespace tessera::core

@@ -9,15 +9,20 @@
 
 namespace tessera::core {
 
+std::vector<std::int64_t> least_counts(const solver::Gang& gang) {
+  if (gang.is_tree()) return solver::forced_counts(gang);
+  std::vector<std::int64_t> counts;
+  counts.reserve(gang.pod_sets.size());
+  for (const solver::PodSet& each : gang.pod_sets)
+    counts.push_back(std::min(each.min_count.value_or(INT64_MAX), each.count));
+  return counts;
+}
+
 std::vector<RoomNeed> room_needs(const Workload& workload, const PlanQueue& queue,
                                  const PlanContext& context) {
   const solver::Gang& gang = workload.gang;
   if (gang.pod_sets.empty() || !queue.provisioning.empty()) return {};
-  std::vector<std::int64_t> counts;
-  if (gang.is_tree()) counts = solver::forced_counts(gang);
-  for (std::size_t p = counts.size(); p < gang.pod_sets.size(); ++p)
-    counts.push_back(
-        std::min(gang.pod_sets[p].min_count.value_or(INT64_MAX), gang.pod_sets[p].count));
+  const std::vector<std::int64_t> counts = least_counts(gang);
   const auto size_of = [&](std::size_t p) {
     const std::int64_t gpus = gang.pod_sets[p].request.get(topology::gpu_resource());
     return std::pair(topology::saturating_mul(gpus, counts[p]), counts[p]);

@@ -7,6 +7,7 @@
 #include "actors/planner/evaluation/room_needs.h"
 #include "actors/planner/evaluation/sharing.h"
 #include "actors/planner/policies/backfill.h"
+#include "actors/planner/policies/evictable.h"
 #include "actors/preemption/displacement.h"
 #include "model/surplus.h"
 #include "solver/lowering/tree_members.h"
@@ -85,32 +86,26 @@ bool Preemptor::may_displace(const Workload& workload, const PlanQueue& queue) c
          core::may_displace(workload, context_.options->profile.protected_gpus);
 }
 
-/// Kueue's rules take gangs of another queue only while that queue borrows.
-Evictable Preemptor::evictable_by(const Workload& workload, const PlanQueue& queue) {
-  using Whom = PreemptionPolicy::Whom;
+/// Returns the part of the queue's policy that can give the gang a victim.
+PreemptionPolicy Preemptor::useful_policy(const Workload& workload, const PlanQueue& queue) {
+  if (is_forbidden(workload) || displaces()) return {};
+  PreemptionPolicy policy = queue.preemption;
+  if (!context_.options->skips_searches) return policy;
+  if (!has_own_candidates(context_, workload, queue))
+    policy.within_queue = PreemptionPolicy::Whom::kNever;
+  if (!may_evict_from_cohort(context_, workload, queue, claimed()))
+    policy.within_cohort = PreemptionPolicy::Whom::kNever;
+  return policy;
+}
+
+Evictable Preemptor::evictable_by(const Workload& workload, QuotaNode queue,
+                                  const PreemptionPolicy& policy) {
   const Ledger& ledger = books().ledger();
-  Evictable evictable{{}, {}, displaces()};
-  const auto add = [&](QuotaNode node, Whom whom) {
-    if (whom == Whom::kNever || is_forbidden(workload)) return;
-    evictable.queues.emplace_back(
-        node, whom == Whom::kAny ? INT64_MAX
-                                 : topology::saturating_sub(workload.priority,
-                                                            whom == Whom::kLowerPriority ? 1 : 0));
-  };
-  const PreemptionPolicy policy = displaces() ? PreemptionPolicy() : queue.preemption;
+  Evictable evictable =
+      displaces() ? Evictable{{}, {}, true} : evictable_by_policy(ledger, workload, queue, policy);
   for (std::size_t q = 0; displaces() && q < context_.definitions->queues.size(); ++q) {
     if (const std::optional<QuotaNode> node = context_.definitions->queues[q]->quota)
       evictable.queues.emplace_back(*node, workload.priority);
-  }
-  add(*queue.quota, policy.within_queue);
-  for (std::vector open{ledger.root(*queue.quota)};
-       policy.within_cohort != Whom::kNever && !open.empty();) {
-    const QuotaNode node = open.back();
-    open.pop_back();
-    open.insert(open.end(), ledger.children(node).begin(), ledger.children(node).end());
-    bool borrows = false;
-    ledger.for_each_borrowed(node, [&](QuotaColumn, std::int64_t) { borrows = true; });
-    if (borrows && node != queue.quota) add(node, policy.within_cohort);
   }
   std::sort(evictable.queues.begin(), evictable.queues.end());
   for (const GangId gang : claimed()) {
@@ -129,7 +124,21 @@ Evictable Preemptor::evictable_by(const Workload& workload, const PlanQueue& que
 
 bool Preemptor::could_make_room(const Workload& workload, const PlanQueue& queue) {
   if (queue.is_kai || !queue.quota) return true;
-  const Evictable evictable = evictable_by(workload, queue);
+  return has_room_with(workload, queue, useful_policy(workload, queue));
+}
+
+bool Preemptor::is_worth_searching(const Workload& workload, const PlanQueue& queue) {
+  if (queue.is_kai || !queue.quota) return true;
+  const PreemptionPolicy policy = useful_policy(workload, queue);
+  const bool has_nobody = policy.within_queue == PreemptionPolicy::Whom::kNever &&
+                          policy.within_cohort == PreemptionPolicy::Whom::kNever && !displaces() &&
+                          claimed().empty();
+  return !has_nobody && has_room_with(workload, queue, policy);
+}
+
+bool Preemptor::has_room_with(const Workload& workload, const PlanQueue& queue,
+                              const PreemptionPolicy& policy) {
+  const Evictable evictable = evictable_by(workload, queue.quota.value(), policy);
   std::size_t gangs = 0;
   for (const auto& [node, priority] : evictable.queues)
     gangs += context_.worlds->holders().of(node).size();
@@ -190,6 +199,9 @@ Contest Preemptor::contest_of(Overlay& overlay, bool only_surplus) const {
   contest.now = context_.now;
   contest.only_surplus = only_surplus;
   contest.only_for_own_quota = shares_across_queues(*context_.options);
+  // The budget of Fewest depends on how many sets its first search has tested.
+  contest.skips_hopeless =
+      context_.options->skips_searches && contest.victims != config::Victims::kFewest;
   return contest;
 }
 
@@ -341,7 +353,8 @@ Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
   const auto rules = [&](const Contest& contest) {
     return displaces() ? displacement(contest) : kueue_rules(contest, queue);
   };
-  return choose(demand, rules, may_shrink(), evictable_by(*demand.workload, queue));
+  return choose(demand, rules, may_shrink(),
+                evictable_by(*demand.workload, demand.queue, queue.preemption));
 }
 
 std::optional<Preemption> Preemptor::search_for_more(GangId gang, const PlanQueue& queue,

@@ -45,6 +45,8 @@ class Preemptor {
   /// Returns false if the gang would lack room even without all gangs that it might evict, and
   /// those that are claimed. It costs far less than a search.
   bool could_make_room(const Workload& workload, const PlanQueue& queue);
+  /// For a gang that does not fit now, this is also false if it has nobody to evict or wait for.
+  bool is_worth_searching(const Workload& workload, const PlanQueue& queue);
   /// Returns true if a search may spare a gang now that a later one will not.
   bool spares_for_now();
 
@@ -98,7 +100,10 @@ class Preemptor {
   ClusterUsage& books() const { return context_.worlds->current(); }
   Contest contest_of(Overlay& overlay, bool only_surplus = false) const;
   bool displaces() const { return displaces_below_ > 0; }
-  Evictable evictable_by(const Workload& workload, const PlanQueue& queue);
+  PreemptionPolicy useful_policy(const Workload& workload, const PlanQueue& queue);
+  Evictable evictable_by(const Workload& workload, QuotaNode queue, const PreemptionPolicy& policy);
+  bool has_room_with(const Workload& workload, const PlanQueue& queue,
+                     const PreemptionPolicy& policy);
   std::unique_ptr<Rules> displacement(const Contest& contest);
   bool may_shrink() const;
   bool needs_guarantee(const Workload& workload, const PlanQueue& queue) const;

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/planner/policies/evictable.h"
+
+#include <algorithm>
+
+#include "actors/cache/trial.h"
+#include "actors/planner/evaluation/room_needs.h"
+#include "actors/planner/evaluation/sharing.h"
+
+namespace tessera::core {
+namespace {
+
+using Whom = PreemptionPolicy::Whom;
+
+/// `whom` is not kNever.
+std::int64_t highest_victim_priority(const Workload& gang, Whom whom) {
+  if (whom == Whom::kAny) return INT64_MAX;
+  return topology::saturating_sub(gang.priority, whom == Whom::kLowerPriority ? 1 : 0);
+}
+
+/// Returns what the gang takes of one flavor at least. Its pod sets may get different flavors.
+Amounts least_request(const Workload& gang, const PlanQueue& queue) {
+  const std::vector<std::int64_t> counts = least_counts(gang.gang);
+  Amounts least;
+  for (std::size_t p = 0; p < counts.size(); ++p) {
+    for (const auto& [resource, amount] : quota_request(gang, queue, p, counts[p])) {
+      const PlanGroup* group = group_of(queue, resource);
+      if (group == nullptr || amount <= 0) continue;
+      least.set(resource, group->flavors.size() == 1
+                              ? topology::saturating_add(least.get(resource), amount)
+                              : std::max(least.get(resource), amount));
+    }
+  }
+  return least;
+}
+
+/// Returns how much of a column the gangs of its own queue hold that the gang may evict.
+std::int64_t own_evictable_quota(const PlanContext& context, const Workload& gang,
+                                 const PlanQueue& queue, QuotaColumn column) {
+  if (queue.preemption.within_queue == Whom::kNever) return 0;
+  const std::int64_t highest = highest_victim_priority(gang, queue.preemption.within_queue);
+  std::int64_t sum = 0;
+  for (const Holder& holder : context.worlds->holders().of(queue.quota.value())) {
+    if (holder.priority > highest) break;
+    for (const Held::Quota& part : holder.held->quota)
+      sum = topology::saturating_add(sum, part.column == column ? part.amount : 0);
+  }
+  return sum;
+}
+
+}  // namespace
+
+Evictable evictable_by_policy(const Ledger& ledger, const Workload& gang, QuotaNode queue,
+                              const PreemptionPolicy& policy) {
+  Evictable evictable;
+  if (policy.within_queue != Whom::kNever)
+    evictable.queues.emplace_back(queue, highest_victim_priority(gang, policy.within_queue));
+  if (policy.within_cohort == Whom::kNever) return evictable;
+  for (std::vector open{ledger.root(queue)}; !open.empty();) {
+    const QuotaNode node = open.back();
+    open.pop_back();
+    open.insert(open.end(), ledger.children(node).begin(), ledger.children(node).end());
+    bool borrows = false;
+    ledger.for_each_borrowed(node, [&](QuotaColumn, std::int64_t) { borrows = true; });
+    if (borrows && node != queue)
+      evictable.queues.emplace_back(node, highest_victim_priority(gang, policy.within_cohort));
+  }
+  std::sort(evictable.queues.begin(), evictable.queues.end());
+  return evictable;
+}
+
+bool has_own_candidates(const PlanContext& context, const Workload& gang, const PlanQueue& queue) {
+  const std::set<Holder>& own = context.worlds->holders().of(queue.quota.value());
+  const Whom whom = queue.preemption.within_queue;
+  return whom != Whom::kNever && !own.empty() &&
+         own.begin()->priority <= highest_victim_priority(gang, whom);
+}
+
+bool may_evict_from_cohort(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
+                           const std::set<GangId>& claimed) {
+  if (queue.preemption.within_cohort == Whom::kNever) return false;
+  const bool evicts_while_borrowing =
+      queue.preemption.while_borrowing && !shares_across_queues(*context.options);
+  if (evicts_while_borrowing || !context.options->fair_sharing.empty()) return true;
+  ClusterUsage& usage = context.worlds->current();
+  Trial trial(usage, Trial::Scope::kOnlyQuota);
+  for (const GangId each : claimed) trial.release(usage.held().at(each));
+  const Ledger& ledger = usage.ledger();
+  const QuotaNode node = queue.quota.value();
+  for (const topology::Amount& asked : least_request(gang, queue)) {
+    const auto could_reclaim_in = [&](FlavorId flavor) {
+      const auto column =
+          ledger.column(node, context.definitions->flavors[index(flavor)].name, asked.resource);
+      if (!column || ledger.stays_below_root(node, *column, asked.value)) return true;
+      const std::int64_t freed = own_evictable_quota(context, gang, queue, *column);
+      return ledger.fits_nominal(node, {{*column, asked.value - freed}});
+    };
+    const std::vector<FlavorId>& flavors = group_of(queue, asked.resource)->flavors;
+    if (std::none_of(flavors.begin(), flavors.end(), could_reclaim_in)) return false;
+  }
+  return true;
+}
+
+}  // namespace tessera::core

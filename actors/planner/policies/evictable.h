@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Whom a gang could evict at most under Kueue's rules, whatever flavors and counts it gets. These
+// bounds cost far less than a search for victims, and rule out those that must fail.
+#pragma once
+
+#include "actors/planner/evaluation/plan.h"
+
+namespace tessera::core {
+
+/// Returns the gangs that the policy puts within reach. Other queues count only while they borrow.
+Evictable evictable_by_policy(const Ledger& ledger, const Workload& gang, QuotaNode queue,
+                              const PreemptionPolicy& policy);
+
+/// Returns false if the gang's own queue has no gang that it may evict.
+bool has_own_candidates(const PlanContext& context, const Workload& gang, const PlanQueue& queue);
+
+/// Returns false if no gang of another queue can be a victim, even when the `claimed` gangs are
+/// gone. That is so if the gang would borrow from the whole cohort tree, whomever of its own queue
+/// it evicts, and its policy does not let it evict while it borrows.
+bool may_evict_from_cohort(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
+                           const std::set<GangId>& claimed);
+
+}  // namespace tessera::core
