@@ -149,15 +149,30 @@ void PlannerState::hand_over_others(Owners& owners) const {
   }
 }
 
-PlanReply PlannerState::step(const PlanRequest& request) {
-  PlanReply reply;
+/// Takes the time, and what the coordinator knows of evictions and queues.
+void PlannerState::take_state(const PlanRequest& request) {
+  // Without a clock, all admissions have one time, later than any in the input.
+  const std::int64_t now = request.now != INT64_MIN    ? request.now
+                           : options_.now == INT64_MIN ? INT64_MIN
+                                                       : options_.now + 1;
+  if (now != now_ || !request.updates.empty()) shared_searches_.clear();
+  const bool changes_admissions = !request.released.empty() || !request.adopted.empty() ||
+                                  !request.shrunk.empty() ||
+                                  (request.begins_instant && !new_admissions_.empty());
+  if (changes_admissions || request.definitions || request.preemptions != preemptions_)
+    note_moved_gangs();
+  now_ = now;
   preemptions_ = request.preemptions;
   if (request.begins_instant) new_admissions_ = {};
-  // Without a clock, all admissions have one time, later than any in the input.
-  now_ = request.now != INT64_MIN    ? request.now
-         : options_.now == INT64_MIN ? INT64_MIN
-                                     : options_.now + 1;
   for (const auto& [queue, amounts] : request.asked) asked_[queue] = amounts;
+}
+
+/// An admission, an eviction or a promise has changed.
+void PlannerState::note_moved_gangs() { shared_searches_.clear(); }
+
+PlanReply PlannerState::step(const PlanRequest& request) {
+  PlanReply reply;
+  take_state(request);
   const bool anew = !follow(request);
   if (use_) use_->define(definitions_, worlds().live(), context().time());
   const solver::Workers& workers = worlds().current().live_index().workers();
@@ -174,6 +189,7 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   }
   if (!repairs.promises.empty())
     preemptions_ = std::make_shared<PreemptionState>(repairs.applied_to(*preemptions_));
+  if (repairs.moves_gangs()) note_moved_gangs();
   if (!std::exchange(model_->is_prepared, true)) prepare_searches();
   if (anew) {
     lay_out_shards();
@@ -185,6 +201,7 @@ PlanReply PlannerState::step(const PlanRequest& request) {
                    : PlanBuilder(context(), request.windows).finish(request.cycle, INT64_MAX);
   if (!options_.profile.hold) worlds().current().end_promises();
   note_new_admissions(reply.plan);
+  if (reply.plan.moves_gangs()) note_moved_gangs();
   reply.plan.cycle = request.cycle;
   if (use_) reply.plan.use = use_->take_changes();
   if (request.withholds_windows) reply.plan.holders.reset();
@@ -229,6 +246,7 @@ Plan PlannerState::plan(const PlanRequest& request) {
   PlanContext limited = context();
   limited.most_placed = request.most_placed;
   limited.new_admissions = &new_admissions_;
+  if (options_.skips_searches) limited.shared_searches = &shared_searches_;
   return request.round > 0 ? plan_round(limited, request.cycle, request.round, request.windows)
                            : plan_in_sequence(limited, request.cycle, request.windows, request.most,
                                               request.blocked);
@@ -305,6 +323,7 @@ void PlannerState::reserve(const Plan& plan, Outgoing& outgoing) const {
 }
 
 void PlannerState::retract(std::span<const GangId> gangs) {
+  note_moved_gangs();
   for (const GangId gang : gangs) {
     const Held held = worlds().retract(gang);
     charge(gang);

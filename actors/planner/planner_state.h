@@ -22,6 +22,7 @@
 #include "actors/planner/outgoing.h"
 #include "actors/planner/policies/backfill.h"
 #include "actors/preemption/new_admissions.h"
+#include "actors/preemption/shared_searches.h"
 #include "actors/quota/root_state.h"
 #include "actors/quota/root_step.h"
 #include "model/input.h"
@@ -137,6 +138,8 @@ class PlannerState {
     bool is_prepared = false;
   };
 
+  void take_state(const PlanRequest& request);
+  void note_moved_gangs();
   std::vector<SleeperId> find_helped(const PlanRequest& request, bool anew);
   void prepare_searches();
   void charge(GangId gang);
@@ -164,6 +167,7 @@ class PlannerState {
   std::map<std::string, Amounts> asked_;
   std::set<topology::NodeId> touched_;  // nodes that changed in this step
   NewAdmissions new_admissions_;
+  SharedSearches shared_searches_;
   std::optional<UseTracker> use_;
   bool awaits_budget_ = false;  // A refused gang may start when a budget changes.
   // The layout and the hashes that the owners of capacity and quota should have.

@@ -378,9 +378,14 @@ class SequentialPlan {
                         &preemptor_)
                   .preempt(workload, queue, books());
     };
-    backfill_ == nullptr
-        ? search()
-        : backfill_->without_reserved(backfill_->borrower(item.order(), INT64_MAX), search);
+    if (backfill_ == nullptr) {
+      preemptor_.share_searches({});
+      search();
+    } else {
+      const Backfill::Borrower gang = backfill_->borrower(item.order(), INT64_MAX);
+      preemptor_.share_searches(backfill_->closed_to(gang));
+      backfill_->without_reserved(gang, search);
+    }
     if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
         !preemptor_.guarantee_fault(workload, queue, found->pod_sets).empty())
       return std::nullopt;

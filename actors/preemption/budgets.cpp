@@ -84,4 +84,11 @@ bool Budgets::defers(const Admitted& gang) const {
   return refusals_ >= kSearchesInUsualOrder && !budgets_of(gang).empty();
 }
 
+bool concerns_budgets(const Preemption& found) {
+  return std::any_of(found.victims.begin(), found.victims.end(), [](const Victim& each) {
+    const WorkloadStatus& status = each.held.workload->status;
+    return !status.budgets.empty() || status.protection == Protection::kUnlessReclaimed;
+  });
+}
+
 }  // namespace tessera::core

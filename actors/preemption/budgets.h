@@ -48,4 +48,7 @@ class Budgets {
   bool is_last_resort_ = false;
 };
 
+/// Returns false if no budget can object to the victims.
+bool concerns_budgets(const Preemption& found);
+
 }  // namespace tessera::core

@@ -23,6 +23,7 @@ class NewAdmissions {
   /// Notes that `gang` takes the room of the admissions that its preemption withdraws.
   void note(GangId gang, const Preemption& preemption);
   void forget(GangId gang) { by_gang_.erase(gang); }
+  bool empty() const { return by_gang_.empty() && preemptors_.empty(); }
   /// Returns true if the gang held nothing before this instant.
   bool has_admitted(GangId gang) const;
   /// Returns true if the gang has just received the room of its victims.

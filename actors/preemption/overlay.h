@@ -37,6 +37,9 @@ struct Demand {
   std::optional<RoomNeed> need = {};  // It is set only if `place` has one choice of flavors.
   std::int64_t least_gpus = 0;        // Every placement has at least so many on nodes.
   std::set<topology::DomainId> domains = {};  // If there are any, only their room can help.
+  /// Demands with the same shape get the same answer from `place`. It is empty if that also depends
+  /// on the queue.
+  std::string shape = {};
 };
 
 struct Candidate {

@@ -59,14 +59,8 @@ void append(std::string& shape, const solver::GangGroup& group) {
   for (const std::string& node : group.running) append(shape, node);
 }
 
-}  // namespace
-
-constexpr std::size_t kUsualSize = 256;  // bytes
-
-std::string shape_of(const Workload& workload, const PlanQueue& queue) {
-  std::string shape;
-  shape.reserve(kUsualSize);
-  append(shape, queue.name);
+/// Appends all that the solver reads of the workload.
+void append(std::string& shape, const Workload& workload) {
   append(shape, static_cast<std::int64_t>(workload.gang.pod_sets.size()));
   for (const solver::PodSet& pod_set : workload.gang.pod_sets) {
     append(shape, pod_set.count);
@@ -80,6 +74,17 @@ std::string shape_of(const Workload& workload, const PlanQueue& queue) {
   append(shape, static_cast<std::int64_t>(workload.gang.groups.size()));
   for (const solver::GangGroup& group : workload.gang.groups) append(shape, group);
   if (workload.gang.has_exclusive_group()) append(shape, workload.namespace_name);
+}
+
+}  // namespace
+
+constexpr std::size_t kUsualSize = 256;  // bytes
+
+std::string shape_of(const Workload& workload, const PlanQueue& queue) {
+  std::string shape;
+  shape.reserve(kUsualSize);
+  append(shape, queue.name);
+  append(shape, workload);
   shape += workload.compute_domain.empty() ? '-' : '+';
   for (const Amounts& request : workload.quota_requests) append(shape, request);
   if (queue.preemption.any() || queue.is_kai) append(shape, workload.priority);
@@ -88,6 +93,25 @@ std::string shape_of(const Workload& workload, const PlanQueue& queue) {
   if (workload.status.spares_others) shape += 's';
   if (workload.longest_patience() != INT64_MAX) append(shape, workload.longest_patience());
   if (workload.preemption_delay > 0) append(shape, workload.created);
+  return shape;
+}
+
+std::string request_shape_of(const Workload& workload, std::span<const PodSetDecision> pod_sets) {
+  std::string shape;
+  shape.reserve(kUsualSize);
+  append(shape, workload);
+  for (const PodSetDecision& each : pod_sets) {
+    append(shape, each.count);
+    append(shape, each.usage);
+    append(shape, each.topology_flavor);
+    shape += each.open ? '+' : '-';
+    shape += each.delayed ? '+' : '-';
+    append(shape, static_cast<std::int64_t>(each.flavors.size()));
+    for (const auto& [resource, flavor] : each.flavors) {
+      append(shape, resource);
+      append(shape, flavor);
+    }
+  }
   return shape;
 }
 

@@ -10,10 +10,14 @@
 #include <string>
 
 #include "actors/queues/directory.h"
+#include "model/decision.h"
 
 namespace tessera::core {
 
 std::string shape_of(const Workload& workload, const PlanQueue& queue);
+
+/// The shape of a workload that has chosen these flavors and counts, in whatever queue.
+std::string request_shape_of(const Workload& workload, std::span<const PodSetDecision> pod_sets);
 
 /// The shape by which Kueue treats workloads of a queue as equivalent (bulk move). The
 /// priority and the names of the pod sets count too.

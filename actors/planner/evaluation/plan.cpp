@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/fair_use/use_tracker.h"
+#include "actors/preemption/shared_searches.h"
 #include "actors/queues/admission_checks.h"
 #include "model/wants_more.h"
 
@@ -82,6 +83,11 @@ bool has_quota(const PlanContext& context, const PlanQueue& queue,
   });
 }
 
+bool Plan::moves_gangs() const {
+  const auto preempts = [](const RefusedWorkload& each) { return each.preemption != nullptr; };
+  return !admitted.empty() || std::any_of(refused.begin(), refused.end(), preempts);
+}
+
 PlanBuilder::PlanBuilder(const PlanContext& context, const std::vector<Window>& windows)
     : context_(&context), windows_(&windows) {
   for (const Window& window : windows) {
@@ -125,6 +131,7 @@ void PlanBuilder::add(std::size_t window, std::size_t item, Decision decision, b
                     grows,
                     context_->now == INT64_MIN ? INT64_MAX : context_->now};
   grows ? context_->worlds->grow(decision, admitted) : context_->worlds->place(decision, admitted);
+  if (context_->shared_searches != nullptr) context_->shared_searches->clear();
   if (context_->use != nullptr) {
     context_->use->charge(waiting.gang, context_->worlds->live());
     context_->use->settle(context_->time());

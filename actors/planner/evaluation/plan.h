@@ -48,10 +48,14 @@ struct Plan {
   std::optional<std::set<GangId>> holders = {};  // These gangs are Waiting::is_holder from now on.
   bool has_unreached_blocked = false;  // The plan ended before a Blocked gang could reserve.
   std::optional<UseRecord> use = {};
+
+  /// Returns true if it admits a gang, or promises room to one.
+  bool moves_gangs() const;
 };
 
 class Backfill;
 class NewAdmissions;
+class SharedSearches;
 class UseTracker;
 
 /// What planning works on.
@@ -68,6 +72,7 @@ struct PlanContext {
   const NewAdmissions* new_admissions = nullptr;
   UseTracker* use = nullptr;      // It is null without admissionFairSharing.
   bool* awaits_budget = nullptr;  // A search for victims sets this if a budget defeats it.
+  SharedSearches* shared_searches = nullptr;  // It is set only during a plan.
 
   /// The time from which limits count. `now` is a little later in an engine without a clock.
   std::int64_t time() const {

@@ -74,7 +74,9 @@ class Backfill {
   /// Returns the reservation that leaves it none. Null: the attempt is one that it may take.
   const Reservation* keep_off(const Borrower& gang, Attempt& attempt,
                               const std::function<Attempt()>& evaluate);
-  /// Runs `search` with the hosts closed that the gang may not use.
+  /// Returns the cells of the hosts that the gang may not use, in ascending order.
+  std::vector<topology::CellId> closed_to(const Borrower& gang) const;
+  /// Runs `search` with those hosts closed.
   void without_reserved(const Borrower& gang, const std::function<void()>& search);
   /// With a longer limit than this, the gang is bound by all reservations that bind it now.
   std::int64_t longest_limit(const Borrower& gang) const;
@@ -115,7 +117,6 @@ class Backfill {
   bool yields_to_share(const Reservation& reservation, const Workload& gang) const;
   bool binds(const Reservation& reservation, const Borrower& gang) const;
   const Reservation* in_the_way(const Borrower& gang, const Attempt& attempt) const;
-  std::vector<topology::CellId> closed_to(const Borrower& gang) const;
   bool has_holder(FlavorId flavor) const;
   bool comes_round_again(const std::vector<Reservation>& all) const;
   std::shared_ptr<const ExpectedStart> find(const Blocked& gang,

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/flavors/without_requests.h"
+#include "actors/queues/shape.h"
 
 namespace tessera::core {
 namespace {
@@ -247,6 +248,7 @@ void Nominator::find_victims(const FlavorProblem& problem, std::span<const std::
     for (const solver::LeafPods& leaf : nomination.pod_sets[p].placement) on_nodes[p] += leaf.pods;
   }
   demand.least_gpus = gpus_of(gang, on_nodes);
+  demand.shape = request_shape_of(*problem.workload, nomination.pod_sets);
   demand.place = [&](std::int64_t& steps) -> std::optional<PodSetDecisions> {
     Allowance counted;
     solver::Answer answer = planner_->place(*problem.workload, placed, scan.choice, books,

@@ -9,6 +9,7 @@
 #include "actors/planner/policies/backfill.h"
 #include "actors/planner/policies/evictable.h"
 #include "actors/preemption/displacement.h"
+#include "actors/preemption/shared_searches.h"
 #include "model/surplus.h"
 #include "solver/lowering/tree_members.h"
 
@@ -159,6 +160,7 @@ bool Preemptor::spares_for_now() {
 void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
   const PreemptionState& state = state_in(context_);
   spared_ = std::move(spared);
+  closed_.reset();
   blocking_budget_.clear();
   std::set<GangId> above;
   for (std::vector open{gang}; !open.empty();) {
@@ -213,10 +215,11 @@ bool Preemptor::may_shrink() const {
          context_.worlds->holders().any_has_surplus();
 }
 
-std::unique_ptr<Rules> Preemptor::kueue_rules(const Contest& contest, const PlanQueue& queue) {
+std::unique_ptr<Rules> Preemptor::kueue_rules(const Contest& contest,
+                                              const PreemptionPolicy& policy) {
   const auto& strategies = context_.options->fair_sharing;
-  return strategies.empty() ? classical_rules(contest, queue.preemption)
-                            : fair_rules(contest, queue.preemption, strategies, fair_shares_);
+  return strategies.empty() ? classical_rules(contest, policy)
+                            : fair_rules(contest, policy, strategies, fair_shares_);
 }
 
 std::unique_ptr<Rules> Preemptor::displacement(const Contest& contest) {
@@ -245,7 +248,7 @@ VictimOracle Preemptor::oracle(const PlanQueue& queue) {
     std::vector<Candidate> victims;
     Overlay overlay(books(), demand);
     const Contest contest = contest_of(overlay);
-    victims = victims_as_kueue(*kueue_rules(contest, *problem.queue), overlay).victims;
+    victims = victims_as_kueue(*kueue_rules(contest, problem.queue->preemption), overlay).victims;
     if (victims.empty()) return std::nullopt;
     FlavorRank rank{FlavorFit::kReclaim};
     for (Candidate& each : victims) {
@@ -276,12 +279,7 @@ Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool s
                              const Evictable& evictable) {
   constexpr int kMostSearches = 16;
   Preemption found = choose_among(demand, make, shrinks, evictable, nullptr);
-  const bool has_budget =
-      std::any_of(found.victims.begin(), found.victims.end(), [](const Victim& each) {
-        const WorkloadStatus& status = each.held.workload->status;
-        return !status.budgets.empty() || status.protection == Protection::kUnlessReclaimed;
-      });
-  if (!has_budget) return found;
+  if (!concerns_budgets(found)) return found;
   Budgets budgets = pending_disruptions();
   for (const bool is_last_resort : {false, true}) {
     if (is_last_resort) budgets.allow_last_resort();
@@ -346,12 +344,44 @@ Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const
   return found;
 }
 
+/// Who has evicted whom concerns single gangs, and not requests.
+bool Preemptor::may_share(const PlanQueue& queue, const Demand& demand) const {
+  const bool shares = context_.shared_searches != nullptr && closed_ && !demand.shape.empty() &&
+                      context_.options->profile.victims != config::Victims::kFewest;
+  const bool has_past = !spared_.empty() || (context_.new_admissions != nullptr &&
+                                             context_.new_admissions->has_evictions());
+  const bool reclaims = !displaces() && books().ledger().has_parent(demand.queue) &&
+                        queue.preemption.within_cohort != PreemptionPolicy::Whom::kNever;
+  return shares && !has_past && reclaims && books().ledger().fits_nominal(demand.queue, demand.use);
+}
+
+/// Searches only among other queues. Returns nothing if the gang needs a search of its own.
+std::optional<Preemption> Preemptor::search_shared(const PlanQueue& queue, const Demand& demand) {
+  const auto& evicting = state_in(context_).evicting;
+  const bool takes_own_last = context_.options->fair_sharing.empty() && !may_shrink() &&
+                              std::all_of(evicting.begin(), evicting.end(), [&](const auto& each) {
+                                return gone_.contains(each.first);
+                              });
+  const bool has_own = has_own_candidates(context_, *demand.workload, queue);
+  if (has_own && !takes_own_last) return std::nullopt;
+  const PreemptionPolicy policy{.within_cohort = queue.preemption.within_cohort};
+  const auto rules = [&](const Contest& contest) { return kueue_rules(contest, policy); };
+  const Preemption& found = context_.shared_searches->find(
+      {demand, books().ledger(), policy.within_cohort, closed_.value()},
+      [&] { return choose_among(demand, rules, may_shrink(), {}, nullptr); });
+  if (concerns_budgets(found) || (has_own && found.victims.empty())) return std::nullopt;
+  return found;
+}
+
 Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
   if (is_forbidden(*demand.workload)) return {};
   if (queue.is_kai && !displaces()) return search_kai(demand);
   books().open_locks(demand.workload->gang);
+  if (may_share(queue, demand)) {
+    if (std::optional<Preemption> found = search_shared(queue, demand)) return *std::move(found);
+  }
   const auto rules = [&](const Contest& contest) {
-    return displaces() ? displacement(contest) : kueue_rules(contest, queue);
+    return displaces() ? displacement(contest) : kueue_rules(contest, queue.preemption);
   };
   return choose(demand, rules, may_shrink(),
                 evictable_by(*demand.workload, demand.queue, queue.preemption));
@@ -515,6 +545,7 @@ std::shared_ptr<const Preemption> Preemptor::commit(GangId gang, const Workload&
     return std::tie(x.namespace_name, x.name, a.held.gang) <
            std::tie(y.namespace_name, y.name, b.held.gang);
   });
+  if (context_.shared_searches != nullptr) context_.shared_searches->clear();
   Promise promise = found.promise ? *found.promise
                                   : Promise{admission_for(workload, queue, found.pod_sets),
                                             {},

@@ -42,6 +42,10 @@ class Preemptor {
   /// evicted it or that it has evicted since the last change from outside.
   void search_for(GangId gang, std::set<GangId> spared = {});
 
+  /// Until search_for(), the searches may answer for other queues too. The usage is that of the
+  /// plan without the claimed gangs, and these cells are closed.
+  void share_searches(std::vector<topology::CellId> closed) { closed_ = std::move(closed); }
+
   /// Returns false if the gang would lack room even without all gangs that it might evict, and
   /// those that are claimed. It costs far less than a search.
   bool could_make_room(const Workload& workload, const PlanQueue& queue);
@@ -108,7 +112,9 @@ class Preemptor {
   bool may_shrink() const;
   bool needs_guarantee(const Workload& workload, const PlanQueue& queue) const;
   KaiAmounts guarantee_left(QuotaNode node);
-  std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PlanQueue& queue);
+  std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PreemptionPolicy& policy);
+  bool may_share(const PlanQueue& queue, const Demand& demand) const;
+  std::optional<Preemption> search_shared(const PlanQueue& queue, const Demand& demand);
   Preemption choose(const Demand& demand, const MakeRules& make, bool shrinks,
                     const Evictable& evictable = {});
   Preemption choose_among(const Demand& demand, const MakeRules& make, bool shrinks,
@@ -128,6 +134,7 @@ class Preemptor {
   std::optional<KaiShares> kai_shares_;
   std::optional<std::set<GangId>> claimed_;
   std::set<GangId> spared_, gone_;
+  std::optional<std::vector<topology::CellId>> closed_;  // share_searches() sets it.
   std::set<std::string> withdrawn_;  // Nobody needs to wait for these claimed gangs.
   /// The promises of gangs that are not preemptible, with those of this plan.
   std::map<GangId, std::shared_ptr<const Promise>> guaranteed_;

@@ -318,6 +318,11 @@ bool RepairPlan::has_victims() const {
   });
 }
 
+bool RepairPlan::moves_gangs() const {
+  const auto moves = [](const Replacement& each) { return each.admission != nullptr; };
+  return !promises.empty() || std::any_of(replacements.begin(), replacements.end(), moves);
+}
+
 PreemptionState RepairPlan::applied_to(PreemptionState state) const {
   for (const RefusedWorkload& each : promises) {
     state.promises.erase(each.gang);

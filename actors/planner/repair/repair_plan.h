@@ -15,6 +15,8 @@ struct RepairPlan {
   std::vector<RefusedWorkload> promises;
 
   bool has_victims() const;
+  /// Returns true if it changes an admission or a promise.
+  bool moves_gangs() const;
   /// Returns the state with these promises.
   PreemptionState applied_to(PreemptionState state) const;
 };

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/preemption/shared_searches.h"
+
+namespace tessera::core {
+
+/// A queue's own borrowing limit cannot bind it within its nominal quota, and the limits of the
+/// cohorts above it are the same for its siblings.
+SharedSearches::Key::Key(const Demand& demand, const Ledger& ledger, PreemptionPolicy::Whom policy,
+                         std::vector<topology::CellId> closed_cells)
+    : cohort(ledger.parent(demand.queue).value()),
+      whom(policy),
+      priority(demand.workload->priority),
+      created(policy == PreemptionPolicy::Whom::kLowerOrNewerEqualPriority
+                  ? demand.workload->created
+                  : 0),
+      shape(demand.shape),
+      contested(demand.contested),
+      closed(std::move(closed_cells)) {
+  for (const auto& [column, amount] : demand.use)
+    unlent.push_back(ledger.local_free(demand.queue, column));
+}
+
+const Preemption& SharedSearches::find(Key key, const std::function<Preemption()>& search) {
+  constexpr std::size_t kMostKnown = 256;
+  if (const auto known = known_.find(key); known != known_.end()) return known->second;
+  if (known_.size() == kMostKnown) known_.clear();
+  return known_.emplace(std::move(key), search()).first->second;
+}
+
+}  // namespace tessera::core
