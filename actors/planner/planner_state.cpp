@@ -8,7 +8,6 @@
 #include "actors/planner/repair/repair_plan.h"
 #include "actors/planner/rounds.h"
 #include "actors/planner/sequential_plan.h"
-#include "actors/planner/wakeups.h"
 #include "model/broken_invariant.h"
 #include "topology/node_sets.h"
 
@@ -168,7 +167,10 @@ void PlannerState::take_state(const PlanRequest& request) {
 }
 
 /// An admission, an eviction or a promise has changed.
-void PlannerState::note_moved_gangs() { shared_searches_.clear(); }
+void PlannerState::note_moved_gangs() {
+  shared_searches_.clear();
+  provisional_ = Provisional::kOutdated;
+}
 
 PlanReply PlannerState::step(const PlanRequest& request) {
   PlanReply reply;
@@ -202,6 +204,7 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   if (!options_.profile.hold) worlds().current().end_promises();
   note_new_admissions(reply.plan);
   if (reply.plan.moves_gangs()) note_moved_gangs();
+  if (reply.plan.reservations_changed) provisional_ = Provisional::kOutdated;
   reply.plan.cycle = request.cycle;
   if (use_) reply.plan.use = use_->take_changes();
   if (request.withholds_windows) reply.plan.holders.reset();
@@ -223,7 +226,9 @@ std::vector<SleeperId> PlannerState::find_helped(const PlanRequest& request, boo
                   [](const Input& each) { return std::holds_alternative<BudgetUpdate>(each); });
   const bool helps_all = anew || (has_other_budgets && awaits_budget_);
   if (has_other_budgets) awaits_budget_ = false;
-  if (!helps_all) return helped_by(worlds().changes(), request.sleepers, context());
+  const Provisional provisional = options_.skips_searches ? provisional_ : Provisional::kOutdated;
+  if (!request.sleepers.empty()) provisional_ = Provisional::kCurrent;
+  if (!helps_all) return helped_by(worlds().changes(), provisional, request.sleepers, context());
   std::vector<SleeperId> all;
   all.reserve(request.sleepers.size());
   for (const Sleeper& each : request.sleepers) all.push_back(each.id);

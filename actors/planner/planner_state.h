@@ -21,6 +21,7 @@
 #include "actors/planner/evaluation/plan.h"
 #include "actors/planner/outgoing.h"
 #include "actors/planner/policies/backfill.h"
+#include "actors/planner/wakeups.h"
 #include "actors/preemption/new_admissions.h"
 #include "actors/preemption/shared_searches.h"
 #include "actors/quota/root_state.h"
@@ -168,6 +169,7 @@ class PlannerState {
   std::set<topology::NodeId> touched_;  // nodes that changed in this step
   NewAdmissions new_admissions_;
   SharedSearches shared_searches_;
+  Provisional provisional_ = Provisional::kOutdated;
   std::optional<UseTracker> use_;
   bool awaits_budget_ = false;  // A refused gang may start when a budget changes.
   // The layout and the hashes that the owners of capacity and quota should have.

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/planner/evaluation/as_planned.h"
+#include "actors/planner/policies/backfill.h"
 #include "actors/planner/policies/preemptor.h"
 #include "topology/nodes/locks.h"
 
@@ -65,7 +66,7 @@ bool adapts_to_nodes(const Sleeper& sleeper) {
 
 class Wakeups {
  public:
-  Wakeups(const CapacityChanges& changes, const PlanContext& context)
+  Wakeups(const CapacityChanges& changes, Provisional provisional, const PlanContext& context)
       : changes_(changes),
         context_(context),
         usage_(context.worlds->current()),
@@ -78,6 +79,8 @@ class Wakeups {
       };
       has_new_health_ = has_new_health_ || state(*change.before) != state(record_of(node));
     }
+    wakes_provisional_ =
+        provisional == Provisional::kOutdated || has_new_health_ || may_move_reservation();
   }
 
   bool helps(const Sleeper& sleeper) {
@@ -96,6 +99,13 @@ class Wakeups {
  private:
   const topology::NodeRecord& record_of(topology::NodeId node) const {
     return usage_.cluster().nodes()[index(node)];
+  }
+
+  bool may_move_reservation() const {
+    const std::vector<Reservation>& all = context_.backfill->reservations();
+    return std::any_of(all.begin(), all.end(), [&](const Reservation& each) {
+      return sees_change({{}, each.holder.item.workload, {}}, true);
+    });
   }
 
   /// The reason of a refusal says whether filters exclude every node.
@@ -133,8 +143,8 @@ class Wakeups {
     const Hope& hope = sleeper.hope;
     const bool reclaims = queue.preemption.within_cohort != PreemptionPolicy::Whom::kNever;
     // The shares of KAI Queues follow the size of the cluster.
-    return changes_.is_incomplete || hope.is_provisional || (changes_.quota && hope.quota) ||
-           (changes_.has_new_borrower && reclaims) ||
+    return changes_.is_incomplete || (hope.is_provisional && wakes_provisional_) ||
+           (changes_.quota && hope.quota) || (changes_.has_new_borrower && reclaims) ||
            (queue.is_kai && preemptor_.may_preempt(queue) && !changes_.nodes.empty()) ||
            (has_new_health_ && adapts_to_nodes(sleeper));
   }
@@ -187,15 +197,16 @@ class Wakeups {
   Preemptor preemptor_;
   std::int64_t new_records_ = 0;
   bool has_new_health_ = false;  // A node has changed more than its labels.
+  bool wakes_provisional_ = false;
 };
 
 }  // namespace
 
-std::vector<SleeperId> helped_by(const CapacityChanges& changes, std::span<const Sleeper> sleepers,
-                                 const PlanContext& context) {
+std::vector<SleeperId> helped_by(const CapacityChanges& changes, Provisional provisional,
+                                 std::span<const Sleeper> sleepers, const PlanContext& context) {
   std::vector<SleeperId> helped;
   if (sleepers.empty()) return helped;
-  Wakeups wakeups(changes, context);
+  Wakeups wakeups(changes, provisional, context);
   for (const Sleeper& each : sleepers) {
     if (wakeups.helps(each)) helped.push_back(each.id);
   }

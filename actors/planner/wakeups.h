@@ -13,7 +13,10 @@
 // - A node that comes, goes or moves, a change of spares, and a pod that owns an exclusive domain
 //   count for every gang.
 // - Every change counts for a preemptor in a KAI Queue, since the shares follow the size of the
-//   cluster, and for one that was refused during a reservation or another preemption.
+//   cluster.
+// - A preemptor that was refused during a reservation or another preemption has a provisional
+//   refusal. It is woken if that is outdated, if a node's health changes, or if the change may move
+//   a reservation.
 #pragma once
 
 #include <span>
@@ -23,8 +26,12 @@
 
 namespace tessera::core {
 
+/// Provisional refusals are outdated if an admission, an eviction or a reservation has changed
+/// since the last update.
+enum class Provisional : std::uint8_t { kCurrent, kOutdated };
+
 /// The changes are applied, and the promises of the last plan are still booked.
-std::vector<SleeperId> helped_by(const CapacityChanges& changes, std::span<const Sleeper> sleepers,
-                                 const PlanContext& context);
+std::vector<SleeperId> helped_by(const CapacityChanges& changes, Provisional provisional,
+                                 std::span<const Sleeper> sleepers, const PlanContext& context);
 
 }  // namespace tessera::core

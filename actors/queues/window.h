@@ -64,7 +64,7 @@ struct Hope {
   bool reserves = false;          // with backfill: a reservation could help it
   /// If this is set, the refusal stands for a gang only until its patience ends.
   std::shared_ptr<const Patience> patience = {};
-  /// Its search for victims spared some gangs only for the moment, so any update is worth a try.
+  /// Its search for victims spared some gangs only for the moment, so a later one may succeed.
   bool is_provisional = false;
   /// It was refused for quota, so free quota changes its reason even if it still cannot start.
   bool lacked_quota = false;
