@@ -27,11 +27,14 @@
 namespace tessera::core {
 namespace {
 
-/// No limits: one cycle takes all workloads that are handed over and plans them in one global
-/// order.
+/// One cycle takes all workloads that are handed over, and plans them in one global order. An
+/// engine that rehearses plans in batches, because each of its many cycles would list the whole
+/// backlog.
 CycleLimits limits_of(const EngineOptions& options) {
   CycleLimits limits;
   limits.inputs = limits.batch = SIZE_MAX;
+  if (options.live && options.rounds == 0)
+    limits.batch = static_cast<std::size_t>(options.profile.batch);
   limits.plans = options.rounds;
   limits.state_grows = false;  // only the request is planned
   limits.evictions =
