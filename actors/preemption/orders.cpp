@@ -2,8 +2,9 @@
 #include "actors/preemption/orders.h"
 
 #include <algorithm>
-#include <numeric>
 #include <unordered_set>
+
+#include "actors/preemption/stakes.h"
 
 namespace tessera::core {
 
@@ -37,33 +38,27 @@ Orders::Orders(Overlay& overlay, const Candidates& pool, std::int64_t now, bool 
   if (scopes_.empty()) scopes_.emplace_back();
 }
 
-/// They are grouped by domain with a counting sort, since there may be 100,000.
 void Orders::add_stakes(int level) {
   const solver::FlavorView& view = *overlay_.demand().view;
+  const Stakes stakes(pool_, view, level);
   const topology::DomainRange domains = view.tree().level(level);
-  std::vector<Stake> all;
-  all.reserve(pool_.size());
-  std::vector<std::size_t> next(domains.size() + 1), last(domains.size(), SIZE_MAX);
-  for (Candidate* each : pool_) {
-    for (const Held::Pods& part : each->held->pods) {
-      const std::uint32_t leaf = view.leaf_of(part.cell);
-      if (leaf == UINT32_MAX) continue;
-      const auto domain =
-          view.tree().ancestor(view.tree().domain_of(topology::LeafId{leaf}), level);
-      std::size_t& own = last[index(domain) - domains.begin];
-      if (own == SIZE_MAX || all[own].candidate != each) {
-        own = all.size();
-        all.push_back({domain, each, 0, lost_work(*each, now_)});
-        ++next[index(domain) - domains.begin + 1];
+  stakes_.reserve(pool_.size());
+  for (std::uint32_t d = domains.begin; d < domains.end; ++d) {
+    const topology::DomainId domain{d};
+    const topology::DomainRange leaves = leaves_below(view.tree(), domain);
+    for (const Stakes::Stake& each : stakes.in(domain)) {
+      Candidate* candidate = pool_[each.member];
+      std::int64_t amount = 0;
+      for (const Held::Pods& part : each.pods) {
+        const std::uint32_t leaf = view.leaf_of(part.cell);
+        if (leaf < leaves.begin || leaf >= leaves.end) continue;
+        const std::int64_t per_pod =
+            candidate->held->requests[part.pod_set]->request.get(resource_);
+        amount = topology::saturating_add(amount, topology::saturating_mul(per_pod, part.pods));
       }
-      const std::int64_t per_pod = each->held->requests[part.pod_set]->request.get(resource_);
-      all[own].amount =
-          topology::saturating_add(all[own].amount, topology::saturating_mul(per_pod, part.pods));
+      stakes_.push_back({domain, candidate, amount, lost_work(*candidate, now_)});
     }
   }
-  std::partial_sum(next.begin(), next.end(), next.begin());
-  stakes_.resize(all.size());
-  for (const Stake& each : all) stakes_[next[index(each.domain) - domains.begin]++] = each;
 }
 
 std::int64_t Orders::free_in(topology::DomainId domain) const {
