@@ -289,7 +289,8 @@ class SequentialPlan {
     const bool preempts = !attempt.placed && !attempt.invalid() && may_evict(item, *standing.queue);
     std::shared_ptr<const Patience> patience;
     if (preempts) told.preemption = preempt(item, *planned, *standing.queue, patience);
-    if (preempts && !told.preemption && !patience) told.detail = preemptor_.obstacle();
+    if (preempts && !told.preemption && !patience)
+      told.detail = preemptor_.obstacle(*planned, *standing.queue);
     if (ends_) return false;
     Refused refused{item.gang, builder_.placed(),
                     hope_of(*item.workload, *standing.queue, attempt, *context_)};

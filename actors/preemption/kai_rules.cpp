@@ -43,9 +43,12 @@ class KaiRules final : public Rules {
     // A victim may have been allowed only after another one, which the search has spared since.
     Candidates in_order = victims;
     std::sort(in_order.begin(), in_order.end());
-    return allows_in_turn(in_order, true) &&
-           std::all_of(victims.begin(), victims.end(),
-                       [&](const Candidate* each) { return stays_fair(*each); });
+    return allows_in_turn(in_order, true) && stays_fair(victims);
+  }
+
+  bool stays_fair(const Candidates& victims) const override {
+    return std::all_of(victims.begin(), victims.end(),
+                       [&](const Candidate* each) { return stays_fair_to(*each); });
   }
 
  private:
@@ -61,7 +64,7 @@ class KaiRules final : public Rules {
   }
 
   /// Above its fair share, the preemptor's side must remain less served than the victim's.
-  bool stays_fair(const Candidate& victim) const {
+  bool stays_fair_to(const Candidate& victim) const {
     const auto [ours, theirs] = ledger().sides(own_, victim.holder->queue);
     QuotaUse use;
     for (const Held::Quota& part : victim.held->quota) use[part.column] = part.amount;

@@ -8,6 +8,15 @@
 
 namespace tessera::core {
 
+std::int64_t gpus_on_nodes(const Held& held) {
+  std::int64_t gpus = 0;
+  for (const Held::Pods& part : held.pods) {
+    const std::int64_t each = held.requests[part.pod_set]->request.get(topology::gpu_resource());
+    gpus = topology::saturating_add(gpus, topology::saturating_mul(each, part.pods));
+  }
+  return gpus;
+}
+
 /// The search for one pod set finds a placement whenever there is one, so it need not be repeated.
 Overlay::Overlay(ClusterUsage& books, const Demand& demand)
     : books_(books),
@@ -29,6 +38,7 @@ void Overlay::take_only(Candidate& candidate, std::int64_t pods) {
   held = books_.held_of_part(*gang.workload, shed);
   candidate.shed = &shed;
   candidate.held = &held;
+  candidate.gpus = gpus_on_nodes(held);
   placed_on_.reset();
 }
 

@@ -21,6 +21,14 @@ namespace tessera::core {
 
 using PodSetDecisions = std::vector<PodSetDecision>;
 
+/// Pods of one pod set for which a preemptor needs nodes.
+struct WantedPods {
+  std::size_t pod_set = 0;
+  std::int64_t pods = 0;
+  const solver::FlavorView* view = nullptr;
+  std::optional<topology::DomainId> within = {};  // The gang's running pods tie them to it.
+};
+
 /// What a preemptor needs.
 struct Demand {
   const Workload* workload = nullptr;
@@ -40,6 +48,8 @@ struct Demand {
   /// Demands with the same shape get the same answer from `place`. It is empty if that also depends
   /// on the queue.
   std::string shape = {};
+  std::vector<WantedPods> wanted = {};
+  std::int64_t gpus = 0;  // The search by racks evicts only gangs that have fewer.
 };
 
 struct Candidate {
@@ -55,13 +65,19 @@ struct Candidate {
   bool is_new_borrower = false;  // Another queue has admitted it in this instant.
   bool is_base = false;
   std::int64_t time_at_risk = 0;
+  std::int64_t gpus = 0;  // These are of the pods that it loses.
 
+  /// Returns true if it ends anyway, or has not started. Nothing is lost with it.
+  bool leaves_first() const { return evicting || is_new_borrower; }
   /// A candidate of a higher rank is evicted only if those of lower ranks are not enough.
   auto rank() const {
     return std::tuple(!evicting, is_deferred, !is_new_borrower, list, holder->priority, is_base);
   }
 };
 using Candidates = std::vector<Candidate*>;
+
+/// Returns the GPUs of the pods that have nodes.
+std::int64_t gpus_on_nodes(const Held& held);
 
 class Overlay {
  public:

@@ -87,6 +87,7 @@ void Rules::add_candidate(const Holder& holder, std::uint8_t list) {
     return;
   candidates_.push_back({&holder, holder.held, contest_.evicting->contains(gang), list});
   Candidate& added = candidates_.back();
+  added.gpus = holder.gpus;
   if (contest_.only_surplus) contest_.overlay->take_only(added, holder.surplus);
   added.is_deferred = contest_.budgets != nullptr && contest_.budgets->defers(holder.admitted);
   if (contest_.victims == config::Victims::kKueue) return;

@@ -54,6 +54,8 @@ class Rules {
   bool allows_in_turn(const Candidates& set, bool borrows);
   /// The last word on a set that is off the books, and makes the preemptor fit.
   virtual bool accepts(const Candidates& /*victims*/) { return true; }
+  /// The part of accepts() that does not depend on the order in which the victims go.
+  virtual bool stays_fair(const Candidates& /*victims*/) const { return true; }
   /// Takes candidates off until the preemptor fits, and says whether it does.
   virtual bool take_until_fit(bool borrows);
 

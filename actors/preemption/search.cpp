@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "actors/preemption/orders.h"
+#include "actors/preemption/rack_search.h"
 #include "topology/closed_cells.h"
 
 namespace tessera::core {
@@ -26,6 +27,13 @@ std::vector<Candidate> copies_of(const Candidates& set) {
   std::vector<Candidate> all;
   for (const Candidate* each : set) all.emplace_back(*each).off = false;
   return all;
+}
+
+/// If it finds no victims, the candidates that it has taken are still off the books.
+Chosen victims_in_order(Rules& rules, Overlay& overlay, bool borrows) {
+  if (!rules.take_until_fit(borrows)) return {};
+  const Candidates set = without_spare_ones(overlay, borrows);
+  return rules.accepts(set) ? Chosen{copies_of(set), false, borrows} : Chosen();
 }
 
 struct Cost {
@@ -156,14 +164,8 @@ class FewestSearch {
       }
     }
     std::vector<std::int64_t> sizes;
-    for (const Candidate* each : pool) {
-      std::int64_t& gpus = sizes.emplace_back(0);
-      for (const Held::Pods& part : each->held->pods) {
-        const Amounts& request = each->held->requests[part.pod_set]->request;
-        gpus = topology::saturating_add(
-            gpus, topology::saturating_mul(request.get(topology::gpu_resource()), part.pods));
-      }
-    }
+    sizes.reserve(pool.size());
+    for (const Candidate* each : pool) sizes.push_back(gpus_on_nodes(*each->held));
     std::sort(sizes.rbegin(), sizes.rend());
     std::size_t members = 0;
     for (std::int64_t lacks = *lacking_gpus_; lacks > 0 && members < sizes.size(); ++members)
@@ -264,13 +266,34 @@ class FewestSearch {
 Chosen victims_as_kueue(Rules& rules, Overlay& overlay) {
   Chosen chosen;
   for (const bool borrows : rules.attempts()) {
-    if (chosen.victims.empty() && rules.take_until_fit(borrows)) {
-      const Candidates set = without_spare_ones(overlay, borrows);
-      if (rules.accepts(set)) chosen = {copies_of(set), false, borrows};
-    }
+    if (chosen.victims.empty()) chosen = victims_in_order(rules, overlay, borrows);
     overlay.restore_all();
   }
   return chosen;
+}
+
+Chosen least_at_risk_victims(Rules& rules, Overlay& overlay) {
+  const auto is_reclaimed = [](const Candidate& each) {
+    return each.off && reclaims_quota(each.reason);
+  };
+  const auto is_left = [](const Candidate& each) { return !each.off; };
+  const std::vector<Candidate>& all = rules.candidates();
+  std::vector<bool> cut_short;  // The borrowed quota ran out in these attempts.
+  Chosen failure;
+  for (const bool borrows : rules.attempts()) {
+    Chosen chosen = victims_in_order(rules, overlay, borrows);
+    if (chosen.victims.empty() && std::any_of(all.begin(), all.end(), is_reclaimed)) {
+      if (std::any_of(all.begin(), all.end(), is_left)) cut_short.push_back(borrows);
+      if (overlay.has_quota(borrows)) failure.end = SearchEnd::kBorrowersInVain;
+    }
+    overlay.restore_all();
+    if (!chosen.victims.empty()) return chosen;
+  }
+  for (const bool borrows : cut_short) {
+    const Candidates set = victims_by_racks(rules, overlay, borrows);
+    if (!set.empty()) return {copies_of(set), false, borrows, SearchEnd::kByRacks};
+  }
+  return failure;
 }
 
 Chosen fewest_victims(Rules& rules, Overlay& overlay, std::int64_t now, std::int64_t steps) {

@@ -20,7 +20,7 @@ SharedSearches::Key::Key(const Demand& demand, const Ledger& ledger, PreemptionP
     unlent.push_back(ledger.local_free(demand.queue, column));
 }
 
-const Preemption& SharedSearches::find(Key key, const std::function<Preemption()>& search) {
+const VictimChoice& SharedSearches::find(Key key, const std::function<VictimChoice()>& search) {
   constexpr std::size_t kMostKnown = 256;
   if (const auto known = known_.find(key); known != known_.end()) return known->second;
   if (known_.size() == kMostKnown) known_.clear();

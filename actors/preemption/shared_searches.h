@@ -9,8 +9,7 @@
 #include <functional>
 #include <map>
 
-#include "actors/preemption/overlay.h"
-#include "model/preemption.h"
+#include "actors/preemption/victim_choice.h"
 
 namespace tessera::core {
 
@@ -35,11 +34,11 @@ class SharedSearches {
   };
 
   /// Calls `search` unless the key is known. The result is valid until the next call.
-  const Preemption& find(Key key, const std::function<Preemption()>& search);
+  const VictimChoice& find(Key key, const std::function<VictimChoice()>& search);
   void clear() { known_.clear(); }
 
  private:
-  std::map<Key, Preemption> known_;
+  std::map<Key, VictimChoice> known_;
 };
 
 }  // namespace tessera::core

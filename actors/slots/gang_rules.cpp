@@ -33,14 +33,6 @@ std::vector<std::uint32_t> groups_of_pod_sets(const solver::Gang& gang) {
   return groups;
 }
 
-/// Slots share a domain of `level` if they have the same owner and the same quotient of rank and
-/// size.
-struct SharedDomain {
-  std::string owner;
-  Symbol level;
-  std::int64_t size = INT64_MAX;
-};
-
 std::vector<SharedDomain> shared_domains(const solver::Gang& gang, std::size_t p, std::uint32_t g) {
   const solver::PodSet& pods = gang.pod_sets[p];
   std::vector<SharedDomain> all;
@@ -114,10 +106,15 @@ void note_lost_nodes(const GangView& view, std::span<const Slot> slots, GangCond
   }
 }
 
-std::vector<SlotAnchor> anchors_of(const solver::Gang& gang, std::span<const Slot> slots) {
+std::vector<std::vector<SharedDomain>> shared_domains(const solver::Gang& gang) {
   const std::vector<std::uint32_t> groups = groups_of_pod_sets(gang);
   std::vector<std::vector<SharedDomain>> rules(groups.size());
   for (std::size_t p = 0; p < rules.size(); ++p) rules[p] = shared_domains(gang, p, groups[p]);
+  return rules;
+}
+
+std::vector<SlotAnchor> anchors_of(const solver::Gang& gang, std::span<const Slot> slots) {
+  const std::vector<std::vector<SharedDomain>> rules = shared_domains(gang);
   std::map<std::tuple<std::string_view, std::string_view, std::int64_t>, Symbol> kept;
   for (const Slot& slot : slots) {
     for (const SharedDomain& rule : rules[slot.pod_set]) {

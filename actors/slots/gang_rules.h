@@ -26,6 +26,16 @@ bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
 /// Fills in what the table of deadlines asks about the nodes of the open slots.
 void note_lost_nodes(const GangView& view, std::span<const Slot> slots, GangCondition& condition);
 
+/// Slots share a domain of `level` if they have the same owner and the same quotient of rank and
+/// size.
+struct SharedDomain {
+  std::string owner;
+  Symbol level;
+  std::int64_t size = INT64_MAX;
+};
+/// Returns for each pod set its slices, its own required level, and those of the groups above it.
+std::vector<std::vector<SharedDomain>> shared_domains(const solver::Gang& gang);
+
 /// Where the slots that keep their hosts require an open slot to go.
 struct SlotAnchor {
   /// It must share the domain of this level with that host. Both are empty if no slot binds it.

@@ -159,7 +159,8 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
     case Reason::kSpread:
     case Reason::kMinMembers:
     case Reason::kBudget:
-      return failed_placement_text(cluster, decision, evidence, form);
+      return failed_placement_text(cluster, decision, evidence, form) +
+             (decision.detail.empty() ? "" : "; " + decision.detail);
     case Reason::kTaint:
     case Reason::kAffinity:
     case Reason::kNodeSelector:

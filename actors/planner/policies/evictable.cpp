@@ -48,6 +48,29 @@ std::int64_t own_evictable_quota(const PlanContext& context, const Workload& gan
   return sum;
 }
 
+/// Returns false if the gang would borrow from the whole cohort tree, even without the `claimed`
+/// gangs and those of its own queue that it may evict.
+bool stays_within_quota(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
+                        const std::set<GangId>& claimed) {
+  ClusterUsage& usage = context.worlds->current();
+  Trial trial(usage, Trial::Scope::kOnlyQuota);
+  for (const GangId each : claimed) trial.release(usage.held().at(each));
+  const Ledger& ledger = usage.ledger();
+  const QuotaNode node = queue.quota.value();
+  for (const topology::Amount& asked : least_request(gang, queue)) {
+    const auto could_reclaim_in = [&](FlavorId flavor) {
+      const auto column =
+          ledger.column(node, context.definitions->flavors[index(flavor)].name, asked.resource);
+      if (!column || ledger.stays_below_root(node, *column, asked.value)) return true;
+      const std::int64_t freed = own_evictable_quota(context, gang, queue, *column);
+      return ledger.fits_nominal(node, {{*column, asked.value - freed}});
+    };
+    const std::vector<FlavorId>& flavors = group_of(queue, asked.resource)->flavors;
+    if (std::none_of(flavors.begin(), flavors.end(), could_reclaim_in)) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 Evictable evictable_by_policy(const Ledger& ledger, const Workload& gang, QuotaNode queue,
@@ -82,23 +105,24 @@ bool may_evict_from_cohort(const PlanContext& context, const Workload& gang, con
   const bool evicts_while_borrowing =
       queue.preemption.while_borrowing && !shares_across_queues(*context.options);
   if (evicts_while_borrowing || !context.options->fair_sharing.empty()) return true;
-  ClusterUsage& usage = context.worlds->current();
-  Trial trial(usage, Trial::Scope::kOnlyQuota);
-  for (const GangId each : claimed) trial.release(usage.held().at(each));
-  const Ledger& ledger = usage.ledger();
-  const QuotaNode node = queue.quota.value();
-  for (const topology::Amount& asked : least_request(gang, queue)) {
-    const auto could_reclaim_in = [&](FlavorId flavor) {
-      const auto column =
-          ledger.column(node, context.definitions->flavors[index(flavor)].name, asked.resource);
-      if (!column || ledger.stays_below_root(node, *column, asked.value)) return true;
-      const std::int64_t freed = own_evictable_quota(context, gang, queue, *column);
-      return ledger.fits_nominal(node, {{*column, asked.value - freed}});
-    };
-    const std::vector<FlavorId>& flavors = group_of(queue, asked.resource)->flavors;
-    if (std::none_of(flavors.begin(), flavors.end(), could_reclaim_in)) return false;
-  }
-  return true;
+  return stays_within_quota(context, gang, queue, claimed);
+}
+
+bool has_lent_quota(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
+                    const std::set<GangId>& claimed) {
+  const Evictable borrowers = evictable_by_policy(
+      context.worlds->current().ledger(), gang, queue.quota.value(), {.within_cohort = Whom::kAny});
+  return !borrowers.queues.empty() && stays_within_quota(context, gang, queue, claimed);
+}
+
+std::string vain_reclaim_text(const PlanContext& context, const Workload& gang,
+                              const PlanQueue& queue) {
+  const std::string start = "the borrowers that it may evict would not free enough ";
+  const std::vector<RoomNeed> needs = room_needs(gang, queue, context);
+  if (needs.empty()) return start + "room";
+  const RoomNeed& need = needs.front();
+  if (need.slice > 1 || need.level == need.rack_level) return start + "whole racks";
+  return start + (need.level ? "room in one required domain" : "room on its nodes");
 }
 
 }  // namespace tessera::core

@@ -20,4 +20,13 @@ bool has_own_candidates(const PlanContext& context, const Workload& gang, const 
 bool may_evict_from_cohort(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
                            const std::set<GangId>& claimed);
 
+/// Returns true if the gang could stay within the quota of its queue or of a cohort below the root,
+/// and other queues borrow.
+bool has_lent_quota(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
+                    const std::set<GangId>& claimed);
+
+/// Says that the borrowers would not free the room that the gang needs.
+std::string vain_reclaim_text(const PlanContext& context, const Workload& gang,
+                              const PlanQueue& queue);
+
 }  // namespace tessera::core

@@ -9,6 +9,7 @@
 #include "actors/planner/policies/backfill.h"
 #include "actors/planner/policies/growth_step.h"
 #include "actors/planner/policies/patience.h"
+#include "actors/slots/gang_rules.h"
 #include "model/grown.h"
 #include "model/wants_more.h"
 
@@ -80,6 +81,28 @@ Attempt grow_flat(const PlanContext& context, const Workload& workload, const Pl
   return attempt;
 }
 
+/// Ties the wanted pods to the lowest required domain that they share with pods that the gang
+/// holds.
+void tie_to_held_pods(const Held& held, Demand& demand) {
+  const auto rules = shared_domains(demand.workload->gang);
+  for (WantedPods& wanted : demand.wanted) {
+    const topology::DomainTree& tree = wanted.view->tree();
+    for (const SharedDomain& rule : rules[wanted.pod_set]) {
+      const auto level = tree.topology().find_level(rule.level.view());
+      if (wanted.within || !level || rule.size != INT64_MAX) continue;
+      const auto is_same = [&](const SharedDomain& other) { return other.owner == rule.owner; };
+      const auto shares = std::find_if(held.pods.begin(), held.pods.end(), [&](const auto& part) {
+        const std::vector<SharedDomain>& own = rules[held.pod_set_of(part)];
+        return wanted.view->leaf_of(part.cell) != UINT32_MAX &&
+               std::any_of(own.begin(), own.end(), is_same);
+      });
+      if (shares == held.pods.end()) continue;
+      const topology::LeafId leaf{wanted.view->leaf_of(shares->cell)};
+      wanted.within = tree.ancestor(tree.domain_of(leaf), *level);
+    }
+  }
+}
+
 /// Searches on the books as they will be when all victims so far are gone.
 std::optional<Preemption> preempt_to_grow(const PlanContext& context, Preemptor& preemptor,
                                           const Admitted& gang, const PlanQueue& queue) {
@@ -99,6 +122,7 @@ std::optional<Preemption> preempt_to_grow(const PlanContext& context, Preemptor&
       context.planner->decide(
           counts, *choice, {std::vector<solver::PodSetPlacement>(counts.size())}, books.cluster()));
   for (const auto& [column, amount] : demand.use) demand.contested.push_back(column);
+  tie_to_held_pods(books.held().at(gang.gang), demand);
   demand.place = [&](std::int64_t& steps) -> std::optional<PodSetDecisions> {
     steps += std::ssize(context.worlds->nodes());  // Growth is posed over all hosts.
     Attempt attempt = allowed_growth(context, preemptor, gang, queue);

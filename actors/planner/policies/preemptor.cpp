@@ -21,20 +21,6 @@ const PreemptionState& state_in(const PlanContext& context) {
   return context.preemptions == nullptr ? kNothing : *context.preemptions;
 }
 
-/// A preemptor may have to evict from its own queue before it can reclaim. If withdrawing the new
-/// admissions frees enough, it starts at once by borrowing, and that eviction would be in vain.
-void spare_running_gangs(const NewAdmissions& recent, Overlay& overlay, Chosen& chosen) {
-  std::vector<Candidate> unstarted = chosen.victims;
-  std::erase_if(unstarted, [&](const Candidate& each) {
-    return !recent.has_admitted(each.holder->admitted.gang);
-  });
-  if (unstarted.empty() || unstarted.size() == chosen.victims.size()) return;
-  for (Candidate& each : unstarted) overlay.take_off(each);
-  const bool is_enough = overlay.fits(true);
-  overlay.restore_all();
-  if (is_enough) chosen = {std::move(unstarted), chosen.bounded, true};
-}
-
 }  // namespace
 
 std::int64_t gpus_of(const solver::Gang& gang, std::span<const std::int64_t> counts) {
@@ -49,10 +35,17 @@ std::int64_t gpus_of(const solver::Gang& gang, std::span<const std::int64_t> cou
 Demand Preemptor::demand_of(const Workload& workload, const PlanQueue& queue,
                             const PodSetDecisions& pod_sets) const {
   Demand demand{&workload, *queue.quota, quota_use_of(pod_sets, books().ledger(), *queue.quota)};
+  std::vector<std::int64_t> counts;
+  counts.reserve(pod_sets.size());
+  for (const PodSetDecision& each : pod_sets) counts.push_back(each.count);
+  demand.gpus = gpus_of(workload.gang, counts);
   for (std::size_t p = 0; p < pod_sets.size(); ++p) {
     const auto flavor = find_flavor(context_.definitions->flavors, pod_sets[p].topology_flavor);
-    if (!flavor || pod_sets[p].count <= demand.pods) continue;
-    demand.view = books().cluster().view(*flavor, pod_sets[p].open);
+    if (!flavor || pod_sets[p].count == 0) continue;
+    const solver::FlavorView* view = books().cluster().view(*flavor, pod_sets[p].open);
+    if (view != nullptr) demand.wanted.push_back({p, pod_sets[p].count, view});
+    if (pod_sets[p].count <= demand.pods) continue;
+    demand.view = view;
     demand.pod_set = p;
     demand.pods = pod_sets[p].count;
   }
@@ -134,7 +127,13 @@ bool Preemptor::is_worth_searching(const Workload& workload, const PlanQueue& qu
   const bool has_nobody = policy.within_queue == PreemptionPolicy::Whom::kNever &&
                           policy.within_cohort == PreemptionPolicy::Whom::kNever && !displaces() &&
                           claimed().empty();
-  return !has_nobody && has_room_with(workload, queue, policy);
+  if (has_nobody) return false;
+  if (has_room_with(workload, queue, policy)) return true;
+  reclaims_in_vain_ =
+      reclaims_in_vain_ || (context_.options->profile.victims == config::Victims::kLeastAtRisk &&
+                            policy.within_cohort != PreemptionPolicy::Whom::kNever &&
+                            has_lent_quota(context_, workload, queue, claimed()));
+  return false;
 }
 
 bool Preemptor::has_room_with(const Workload& workload, const PlanQueue& queue,
@@ -162,6 +161,7 @@ void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
   spared_ = std::move(spared);
   closed_.reset();
   blocking_budget_.clear();
+  reclaims_in_vain_ = false;
   std::set<GangId> above;
   for (std::vector open{gang}; !open.empty();) {
     const GangId victim = open.back();
@@ -278,13 +278,14 @@ Budgets Preemptor::pending_disruptions() {
 Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool shrinks,
                              const Evictable& evictable) {
   constexpr int kMostSearches = 16;
-  Preemption found = choose_among(demand, make, shrinks, evictable, nullptr);
+  Preemption found = take_result(choose_among(demand, make, shrinks, evictable, nullptr));
   if (!concerns_budgets(found)) return found;
   Budgets budgets = pending_disruptions();
   for (const bool is_last_resort : {false, true}) {
     if (is_last_resort) budgets.allow_last_resort();
     for (int searches = 0; searches < kMostSearches; ++searches) {
-      if (is_last_resort || searches > 0) found = choose_among(demand, make, shrinks, {}, &budgets);
+      if (is_last_resort || searches > 0)
+        found = choose_among(demand, make, shrinks, {}, &budgets).found;
       if (found.victims.empty()) break;
       const bool is_approved = budgets.approve(found.victims);
       if (is_approved) return found;
@@ -296,8 +297,9 @@ Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool s
 }
 
 /// Nobody is evicted whole if the surplus pods of gangs are enough.
-Preemption Preemptor::choose_among(const Demand& demand, const MakeRules& make, bool shrinks,
-                                   const Evictable& evictable, const Budgets* budgets) const {
+VictimChoice Preemptor::choose_among(const Demand& demand, const MakeRules& make, bool shrinks,
+                                     const Evictable& evictable, const Budgets* budgets) const {
+  VictimChoice choice;
   for (const bool only_surplus : {true, false}) {
     if (only_surplus && !shrinks) continue;
     Overlay overlay(books(), demand);
@@ -309,39 +311,22 @@ Preemption Preemptor::choose_among(const Demand& demand, const MakeRules& make, 
       contest.only =
           holders_of_best_domains(contest, make, evictable, context_.worlds->rack_source());
     }
-    Preemption found = choose(*make(contest), overlay, shrinks);
-    if (!found.victims.empty()) return found;
+    choice = choose_victims(contest, *make(contest), context_.options->profile, shrinks);
+    if (!choice.found.victims.empty()) break;
   }
-  return {};
+  return choice;
 }
 
-std::string Preemptor::obstacle() const {
-  if (blocking_budget_.empty()) return {};
-  return "the disruption budget " + blocking_budget_ +
-         " does not allow the evictions that would make room";
+Preemption Preemptor::take_result(VictimChoice choice) {
+  reclaims_in_vain_ = reclaims_in_vain_ || choice.end == SearchEnd::kBorrowersInVain;
+  return std::move(choice.found);
 }
 
-Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const {
-  const config::Profile& profile = context_.options->profile;
-  Chosen chosen = profile.victims != config::Victims::kFewest
-                      ? victims_as_kueue(rules, overlay)
-                      : fewest_victims(rules, overlay, context_.now, profile.victim_steps);
-  Preemption found;
-  if (chosen.victims.empty()) return found;
-  if (context_.new_admissions != nullptr)
-    spare_running_gangs(*context_.new_admissions, overlay, chosen);
-  if (shrinks) spare_pods(chosen, overlay);
-  for (Candidate& each : chosen.victims) overlay.take_off(each);
-  std::optional<PodSetDecisions> placed = overlay.place();
-  overlay.restore_all();
-  if (!placed) return found;
-  for (const Candidate& each : chosen.victims)
-    found.victims.push_back(
-        {each.holder->admitted, each.reason, each.evicting, nullptr,
-         each.shed == nullptr ? nullptr : std::make_shared<Admission>(*each.shed)});
-  found.pod_sets = *std::move(placed);
-  found.bounded = chosen.bounded;
-  return found;
+std::string Preemptor::obstacle(const Workload& workload, const PlanQueue& queue) const {
+  if (!blocking_budget_.empty())
+    return "the disruption budget " + blocking_budget_ +
+           " does not allow the evictions that would make room";
+  return reclaims_in_vain_ ? vain_reclaim_text(context_, workload, queue) : "";
 }
 
 /// Who has evicted whom concerns single gangs, and not requests.
@@ -366,11 +351,12 @@ std::optional<Preemption> Preemptor::search_shared(const PlanQueue& queue, const
   if (has_own && !takes_own_last) return std::nullopt;
   const PreemptionPolicy policy{.within_cohort = queue.preemption.within_cohort};
   const auto rules = [&](const Contest& contest) { return kueue_rules(contest, policy); };
-  const Preemption& found = context_.shared_searches->find(
+  const VictimChoice& choice = context_.shared_searches->find(
       {demand, books().ledger(), policy.within_cohort, closed_.value()},
       [&] { return choose_among(demand, rules, may_shrink(), {}, nullptr); });
-  if (concerns_budgets(found) || (has_own && found.victims.empty())) return std::nullopt;
-  return found;
+  const bool needs_no_own = !choice.found.victims.empty() && choice.end == SearchEnd::kPlain;
+  if (concerns_budgets(choice.found) || (has_own && !needs_no_own)) return std::nullopt;
+  return take_result(choice);
 }
 
 Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {

@@ -11,7 +11,7 @@
 #include "actors/flavors/flavor_scan.h"
 #include "actors/planner/evaluation/plan.h"
 #include "actors/preemption/best_domains.h"
-#include "actors/preemption/search.h"
+#include "actors/preemption/victim_choice.h"
 #include "model/preemption.h"
 
 namespace tessera::core {
@@ -66,8 +66,9 @@ class Preemptor {
                                             const Demand& demand);
   /// For a gang tree or a gang of a KAI Queue, which take any flavors that fit.
   Preemption search_whole(const Workload& workload, const PlanQueue& queue);
-  /// Names the budget that has defeated a search since search_for(), or returns an empty text.
-  std::string obstacle() const;
+  /// Says what has defeated the searches since search_for(), if that is a budget or the places of
+  /// the borrowers. Otherwise the text is empty.
+  std::string obstacle(const Workload& workload, const PlanQueue& queue) const;
 
   /// Books what the gang is to get, and claims its victims. If the gang runs, it is to grow, unless
   /// `found` has a promise already.
@@ -117,10 +118,10 @@ class Preemptor {
   std::optional<Preemption> search_shared(const PlanQueue& queue, const Demand& demand);
   Preemption choose(const Demand& demand, const MakeRules& make, bool shrinks,
                     const Evictable& evictable = {});
-  Preemption choose_among(const Demand& demand, const MakeRules& make, bool shrinks,
-                          const Evictable& evictable, const Budgets* budgets) const;
+  VictimChoice choose_among(const Demand& demand, const MakeRules& make, bool shrinks,
+                            const Evictable& evictable, const Budgets* budgets) const;
   Budgets pending_disruptions();
-  Preemption choose(Rules& rules, Overlay& overlay, bool shrinks) const;
+  Preemption take_result(VictimChoice choice);
   Preemption search_kai(const Demand& demand);
   bool place_again(const Demand& demand, const Candidates& victims, std::vector<Admission>& places);
   Admission admission_for(const Workload& workload, const PlanQueue& queue,
@@ -139,6 +140,7 @@ class Preemptor {
   /// The promises of gangs that are not preemptible, with those of this plan.
   std::map<GangId, std::shared_ptr<const Promise>> guaranteed_;
   std::string blocking_budget_;
+  bool reclaims_in_vain_ = false;  // The borrowers would free the quota, but not the room.
   std::int64_t retry_at_ = INT64_MAX;
   std::int64_t displaces_below_ = 0;  // It is set only during displacing().
 };

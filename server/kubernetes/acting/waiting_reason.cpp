@@ -19,9 +19,9 @@ bool is_final(core::Reason reason) {
 }
 
 /// The live engine can know an obstacle that the survey does not, such as a disruption budget.
-bool has_own_detail(const core::WorkloadState& gang) {
-  return !gang.message.empty() && gang.reason != core::Reason::kReserved &&
-         gang.reason != core::Reason::kQueueMissing;
+bool has_own_detail(const core::WorkloadState& gang, const server::Summary& survey) {
+  return survey.text.find(gang.message) == std::string::npos &&
+         gang.reason != core::Reason::kReserved && gang.reason != core::Reason::kQueueMissing;
 }
 
 std::string message_of(const core::WorkloadState& gang) {
@@ -78,7 +78,7 @@ std::optional<GangStatus> WaitingReason::status(const core::WorkloadState& gang,
   if (numbers_->reason == core::Reason::kNone) return status;
   status.reason = core::reason_name(numbers_->reason);
   status.never_fits = numbers_->never_fits;
-  if (status.never_fits || !has_own_detail(gang))
+  if (status.never_fits || !has_own_detail(gang, *numbers_))
     status.message = numbers_->text.empty() ? std::string(core::reason_meaning(numbers_->reason))
                                             : numbers_->text;
   return status;
