@@ -114,6 +114,7 @@ class ClusterUsage {
   void end_promise(GangId gang);
   void end_promises();
   bool has_promise(GangId gang) const { return promised_.contains(gang); }
+  const std::map<GangId, Held>& promised() const { return promised_; }
   bool has_promises() const { return !promised_.empty(); }
   /// The room of a placement.
   Held room_of(const Workload& workload, std::span<const PodSetDecision> pod_sets);

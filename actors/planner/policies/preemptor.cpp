@@ -9,6 +9,7 @@
 #include "actors/planner/policies/backfill.h"
 #include "actors/planner/policies/evictable.h"
 #include "actors/preemption/displacement.h"
+#include "actors/preemption/promises_aside.h"
 #include "actors/preemption/shared_searches.h"
 #include "model/surplus.h"
 #include "solver/lowering/tree_members.h"
@@ -363,6 +364,8 @@ Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
   if (is_forbidden(*demand.workload)) return {};
   if (queue.is_kai && !displaces()) return search_kai(demand);
   books().open_locks(demand.workload->gang);
+  std::optional<PromisesAside> aside;
+  if (context_.options->profile.hold && !displaces()) aside.emplace(books(), demand.queue);
   if (may_share(queue, demand)) {
     if (std::optional<Preemption> found = search_shared(queue, demand)) return *std::move(found);
   }
@@ -419,6 +422,9 @@ Preemption Preemptor::search_kai(const Demand& demand) {
   for (const config::KaiAction action :
        {config::kConsolidate, config::kReclaim, config::kPreempt}) {
     if ((context_.options->profile.kai_actions & action) == 0) continue;
+    std::optional<PromisesAside> aside;
+    if (context_.options->profile.hold && action == config::kReclaim)
+      aside.emplace(books(), demand.queue);
     std::map<GangId, Admission> moves;  // of the last set that was accepted
     const auto places_all = [&](const Candidates& victims) {
       std::vector<Admission> places;
