@@ -23,6 +23,13 @@ solver::IndexLimits index_limits(const EngineOptions& options) {
   return limits;
 }
 
+std::set<std::string> promised_keys(const PreemptionState* state) {
+  std::set<std::string> keys;
+  if (state == nullptr) return keys;
+  for (const auto& [gang, promised] : state->promises) keys.insert(promised.workload->key());
+  return keys;
+}
+
 }  // namespace
 
 PlannerState::Model::Model(std::shared_ptr<const Definitions> from, const EngineOptions& options,
@@ -162,7 +169,7 @@ void PlannerState::take_state(const PlanRequest& request) {
     note_moved_gangs();
   now_ = now;
   preemptions_ = request.preemptions;
-  if (request.begins_instant) new_admissions_ = {};
+  if (request.begins_instant) new_admissions_.begin_instant(promised_keys(preemptions_.get()));
   for (const auto& [queue, amounts] : request.asked) asked_[queue] = amounts;
 }
 
@@ -267,7 +274,7 @@ void PlannerState::note_new_admissions(const Plan& plan) {
         each, was_promised ? preemptions_->promises.at(each.gang).promise.get() : nullptr);
   }
   for (const RefusedWorkload& each : plan.refused) {
-    if (each.preemption) new_admissions_.note(each.gang, *each.preemption);
+    if (each.preemption) new_admissions_.note(each.gang, *each.workload, *each.preemption);
   }
 }
 

@@ -404,20 +404,10 @@ class SequentialPlan {
     if (!found && may_displace(item, queue))
       found = preemptor_.displacing(context_->options->profile.protected_gpus, search);
     if (!found) return nullptr;
-    ends_ = only_refuses_ || builder_.has_placed_any(found->victims) ||
-            may_have_placed_borrower(queue, *found);
+    ends_ = only_refuses_ || builder_.must_end_before(queue, found->victims);
     patience = open_patience(*context_, item, *found);
     return ends_ || patience ? nullptr
                              : preemptor_.commit(item.gang, workload, queue, *std::move(found));
-  }
-
-  /// A borrower that this plan has placed must give way before a running one is evicted. Only the
-  /// next plan knows it as a new admission.
-  bool may_have_placed_borrower(const PlanQueue& queue, const Preemption& found) const {
-    return context_->options->profile.hold && builder_.placed() > 0 &&
-           std::any_of(found.victims.begin(), found.victims.end(), [&](const Victim& each) {
-             return each.held.admission->cluster_queue != queue.name;
-           });
   }
 
   ClusterUsage& books() { return context_->worlds->current(); }

@@ -25,12 +25,25 @@ bool loses_more_than(const Admission& growth, Victim& victim) {
 
 }  // namespace
 
+void NewAdmissions::begin_instant(const std::set<std::string>& promised) {
+  by_gang_ = {};
+  preemptors_ = {};
+  overtaken_ = {};
+  std::erase_if(own_victims_, [&](const auto& each) { return !promised.contains(each.first); });
+}
+
 void NewAdmissions::note(const Admitted& admitted, const Promise* promise) {
-  if (promise != nullptr && !promise->waits_for.empty()) {
-    Served& served = preemptors_[admitted.gang];
-    served.queue = admitted.admission->cluster_queue;
-    served.priority = admitted.workload->priority;
-    served.victims.insert(promise->waits_for.begin(), promise->waits_for.end());
+  if (promise != nullptr) {
+    auto known = own_victims_.extract(admitted.workload->key());
+    std::set<std::string> victims(promise->waits_for.begin(), promise->waits_for.end());
+    if (known)
+      std::erase_if(victims, [&](const auto& key) { return !known.mapped().contains(key); });
+    if (!victims.empty()) {
+      Served& served = preemptors_[admitted.gang];
+      served.queue = admitted.admission->cluster_queue;
+      served.priority = admitted.workload->priority;
+      served.victims.merge(victims);
+    }
   }
   Withdrawal& own = by_gang_.try_emplace(admitted.gang, Withdrawal{admitted.gang}).first->second;
   if (own.growth)
@@ -38,7 +51,11 @@ void NewAdmissions::note(const Admitted& admitted, const Promise* promise) {
   if (own.admissions++ == 0 && admitted.grows) own.growth = admitted.admission;
 }
 
-void NewAdmissions::note(GangId gang, const Preemption& preemption) {
+void NewAdmissions::note(GangId gang, const Workload& workload, const Preemption& preemption) {
+  std::set<std::string>& victims = own_victims_[workload.key()];
+  for (const Victim& each : preemption.victims) {
+    if (!each.already) victims.insert(each.held.workload->key());
+  }
   for (const Withdrawal& each : preemption.withdrawals) {
     if (has_evicted_for(each.gang)) overtaken_[gang].insert(each.gang);
     if (auto earlier = overtaken_.extract(each.gang)) overtaken_[gang].merge(earlier.mapped());

@@ -8,6 +8,7 @@
 // promised room can be admitted and then evicted by them at once.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -18,10 +19,12 @@ namespace tessera::core {
 
 class NewAdmissions {
  public:
+  /// Forgets the admissions. `promised` has the keys of the gangs for which room is still held.
+  void begin_instant(const std::set<std::string>& promised);
   /// `promise` is null unless room was held for the admission.
   void note(const Admitted& admitted, const Promise* promise);
-  /// Notes that `gang` takes the room of the admissions that its preemption withdraws.
-  void note(GangId gang, const Preemption& preemption);
+  /// Notes whom `gang` evicts, and that it takes the room of the admissions that it withdraws.
+  void note(GangId gang, const Workload& workload, const Preemption& preemption);
   void forget(GangId gang) { by_gang_.erase(gang); }
   bool empty() const { return by_gang_.empty() && preemptors_.empty(); }
   /// Returns true if the gang held nothing before this instant.
@@ -48,6 +51,9 @@ class NewAdmissions {
   std::unordered_map<GangId, Served> preemptors_;
   /// For each gang, these are the preemptors whose room it has taken, directly or through others.
   std::unordered_map<GangId, std::set<GangId>> overtaken_;
+  /// By key, the victims of each gang for which room is held. Its promise also names the victims of
+  /// others that it waits for. After a restart, they all count as its own.
+  std::map<std::string, std::set<std::string>> own_victims_;
 };
 
 }  // namespace tessera::core

@@ -117,7 +117,10 @@ class PlanBuilder {
 
   std::size_t placed() const { return plan_.placed.size(); }
   std::set<GangId> placed_gangs() const;
-  bool has_placed_any(const std::vector<Victim>& victims) const;
+  /// Returns true if a gang of this queue may evict the victims only in the next plan, which knows
+  /// the admissions of this one as new. One of them is a victim, or may be a borrower that must
+  /// give way first.
+  bool must_end_before(const PlanQueue& queue, const std::vector<Victim>& victims) const;
   bool is_full() const { return placed() >= context_->most_placed; }
   Plan finish(CycleNumber cycle, std::int64_t retry_at);
 

@@ -228,7 +228,7 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
   // The search may also have spared a gang only because it has lost pods in this instant.
   const bool is_postponed = preempts && preemptor.postpone_growth(gang.gang);
   if (!found) return refuse();
-  if (builder.has_placed_any(found->victims)) return Growth::kNextPlan;
+  if (builder.must_end_before(queue, found->victims)) return Growth::kNextPlan;
   if (const auto patience = open_patience(context, waiting, *found)) return refuse(false, patience);
   if (is_postponed) return refuse();
   RefusedWorkload told;
