@@ -84,7 +84,9 @@ std::optional<std::vector<const Holder*>> holders_of_best_domains(Contest contes
   const bool ranks_all_alike = evicts_only_own || evictable.is_displacement;
   std::size_t gangs = 0;
   for (const auto& [queue, priority] : evictable.queues) gangs += contest.holders->of(queue).size();
-  if (!demand.need || !demand.need->level || !ranks_all_alike ||
+  const bool has_divided_gangs =
+      contest.new_admissions != nullptr && contest.new_admissions->has_growth();
+  if (has_divided_gangs || !demand.need || !demand.need->level || !ranks_all_alike ||
       contest.victims == config::Victims::kFewest || !overlay.is_monotone() ||
       !overlay.books().claims().all().empty() || !is_worth_counting_racks(*demand.need, gangs) ||
       !overlay.has_quota(true) || overlay.has_room())

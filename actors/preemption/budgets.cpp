@@ -30,7 +30,7 @@ bool Budgets::may_exceed(const BudgetUse& budget, bool reclaims) const {
   return is_last_resort_ && (budget.can_suspend || (reclaims && budget.yields_to_reclaim));
 }
 
-bool Budgets::approve(std::vector<Victim>& victims) {
+bool Budgets::approve(std::span<Victim> victims) {
   Counts used = pending_;
   for (const Victim& victim : victims) {
     for (const BudgetUse& each : budgets_of(victim.held))

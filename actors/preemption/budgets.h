@@ -10,6 +10,7 @@
 
 #include <map>
 #include <set>
+#include <span>
 
 #include "model/preemption.h"
 
@@ -27,7 +28,7 @@ class Budgets {
 
   /// Returns true if the victims may go. Otherwise it spares those that exceed a budget. A job that
   /// must be suspended loses all its pods, and not only its surplus.
-  bool approve(std::vector<Victim>& victims);
+  bool approve(std::span<Victim> victims);
   /// Returns true if the next search should leave the gang out. It loses at least that many pods.
   bool spares(const Admitted& gang, std::int64_t pods, bool is_of_other_queue) const;
   /// Returns true if the next search should take the gang after all that have no budget.

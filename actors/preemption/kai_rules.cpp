@@ -102,6 +102,8 @@ class KaiRules final : public Rules {
       const std::int64_t until = topology::saturating_add(holder.since, protection);
       if (protection > 0 && !contest().only_surplus && until > contest().now && !evicting) {
         *terms_.retry_at = std::min(*terms_.retry_at, until);
+      } else if (terms_.action == config::kConsolidate) {
+        add_undivided(holder, 0);
       } else {
         add_candidate(holder, 0);
       }

@@ -67,6 +67,20 @@ bool NewAdmissions::has_admitted(GangId gang) const {
   return own != by_gang_.end() && !own->second.growth;
 }
 
+std::shared_ptr<const Admission> NewAdmissions::growth_of(GangId gang) const {
+  const auto own = by_gang_.find(gang);
+  return own == by_gang_.end() ? nullptr : own->second.growth;
+}
+
+bool NewAdmissions::has_growth() const {
+  return std::any_of(by_gang_.begin(), by_gang_.end(),
+                     [](const auto& each) { return each.second.growth != nullptr; });
+}
+
+bool NewAdmissions::loses_only_growth(const Victim& victim) const {
+  return victim.shed && victim.shed == growth_of(victim.held.gang);
+}
+
 bool NewAdmissions::succeeds(GangId gang, const Workload& victim) const {
   return has_evicted_for(gang) && preemptors_.at(gang).victims.contains(victim.key());
 }

@@ -29,6 +29,11 @@ class NewAdmissions {
   bool empty() const { return by_gang_.empty() && preemptors_.empty(); }
   /// Returns true if the gang held nothing before this instant.
   bool has_admitted(GangId gang) const;
+  /// Returns the pods that a running gang has got in this instant, or null.
+  std::shared_ptr<const Admission> growth_of(GangId gang) const;
+  bool has_growth() const;
+  /// Returns true if the victim loses only such pods.
+  bool loses_only_growth(const Victim& victim) const;
   /// Returns true if the gang has just received the room of its victims.
   bool has_evicted_for(GangId gang) const { return preemptors_.contains(gang); }
   bool has_evictions() const { return !preemptors_.empty(); }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "model/grown.h"
 #include "model/surplus.h"
 
 namespace tessera::core {
@@ -40,6 +41,25 @@ void Overlay::take_only(Candidate& candidate, std::int64_t pods) {
   candidate.held = &held;
   candidate.gpus = gpus_on_nodes(held);
   placed_on_.reset();
+}
+
+const Overlay::Split& Overlay::split(const Holder& holder, const Admission& growth,
+                                     std::int64_t now) {
+  const Workload& workload = *holder.admitted.workload;
+  const auto narrow = [&](Holder& part, Held& held, Admission pods) {
+    held = books_.held_of_part(workload, pods);
+    part.admitted.admission = std::make_shared<Admission>(std::move(pods));
+    part.gpus = part.admitted.gpus();
+    part.held = &held;
+  };
+  Split& own = splits_.emplace_back(Split{holder, holder, {}, {}});
+  narrow(own.growth, own.of_growth, last_ranks(*holder.admitted.admission, growth));
+  own.growth.surplus = 0;
+  own.growth.since = own.growth.admitted.since = now;
+  narrow(own.older_pods, own.of_older_pods, unmerged(*holder.admitted.admission, growth));
+  own.older_pods.surplus = surplus_of(workload, *own.older_pods.admitted.admission).pods();
+  own.of_older_pods.claims = holder.held->claims;
+  return own;
 }
 
 void Overlay::take_off(Candidate& candidate) {

@@ -53,6 +53,9 @@ struct Demand {
 };
 
 struct Candidate {
+  /// A gang that has grown in this instant is two candidates, since its new pods have not started.
+  enum class Part : std::uint8_t { kWhole, kGrowth, kOlderPods };
+
   const Holder* holder = nullptr;
   const Held* held = nullptr;
   bool evicting = false;
@@ -66,6 +69,7 @@ struct Candidate {
   bool is_base = false;
   std::int64_t time_at_risk = 0;
   std::int64_t gpus = 0;  // These are of the pods that it loses.
+  Part part = Part::kWhole;
 
   /// Returns true if it ends anyway, or has not started. Nothing is lost with it.
   bool leaves_first() const { return evicting || is_new_borrower; }
@@ -95,6 +99,13 @@ class Overlay {
   std::int64_t surplus(const Holder& holder) const;
   /// Makes a candidate that is on the books stand for that many of these pods, or a few more.
   void take_only(Candidate& candidate, std::int64_t pods);
+
+  struct Split {
+    Holder growth, older_pods;
+    Held of_growth, of_older_pods;
+  };
+  /// Divides a gang that has got `growth` at the time `now`. The result lives as long as this.
+  const Split& split(const Holder& holder, const Admission& growth, std::int64_t now);
 
   /// The candidate outlives this.
   void take_off(Candidate& candidate);
@@ -126,6 +137,7 @@ class Overlay {
   ClusterUsage& books_;
   const Demand& demand_;
   std::deque<std::pair<Admission, Held>> parts_;
+  std::deque<Split> splits_;
   Trial trial_;
   Candidates touched_;
   std::int64_t tests_ = 0, steps_ = 0;

@@ -5,6 +5,12 @@
 
 namespace tessera::core {
 
+bool has_not_started(const Candidate& candidate, const Contest& contest) {
+  return candidate.part == Candidate::Part::kGrowth ||
+         (contest.new_admissions != nullptr &&
+          contest.new_admissions->has_admitted(candidate.holder->admitted.gang));
+}
+
 bool policy_allows(PreemptionPolicy::Whom whom, const Workload& gang, const Workload& victim) {
   using Whom = PreemptionPolicy::Whom;
   if (whom == Whom::kAny || whom == Whom::kNever) return whom == Whom::kAny;
@@ -66,14 +72,34 @@ bool Rules::is_in_the_way(const Holder& holder) const {
           std::any_of(holder.held->pods.begin(), holder.held->pods.end(), is_on_its_nodes));
 }
 
+bool Rules::is_spared(const Holder& holder) const {
+  const GangId gang = holder.admitted.gang;
+  if (contest_.spared.contains(gang)) return true;
+  const NewAdmissions* recent = contest_.new_admissions;
+  if (recent == nullptr) return false;
+  // In both cases, the victims that have just freed this room would have been evicted in vain.
+  return (holder.queue != demand().queue && recent->succeeds(gang, *demand().workload)) ||
+         recent->would_close_ring(gang, *demand().workload, ledger().name(demand().queue));
+}
+
 void Rules::add_candidate(const Holder& holder, std::uint8_t list) {
   const GangId gang = holder.admitted.gang;
-  if (contest_.spared.contains(gang)) return;
-  if (const NewAdmissions* recent = contest_.new_admissions) {
-    // In both cases, the victims that have just freed this room would have been evicted in vain.
-    if (holder.queue != demand().queue && recent->succeeds(gang, *demand().workload)) return;
-    if (recent->would_close_ring(gang, *demand().workload, ledger().name(demand().queue))) return;
-  }
+  const auto growth =
+      contest_.new_admissions == nullptr ? nullptr : contest_.new_admissions->growth_of(gang);
+  if (!growth || holder.held->follows_pods || contest_.evicting->contains(gang))
+    return add_undivided(holder, list);
+  if (is_spared(holder)) return;
+  const Overlay::Split& split = contest_.overlay->split(holder, *growth, contest_.now);
+  append(split.growth, list, Candidate::Part::kGrowth);
+  add_running(split.older_pods, list, Candidate::Part::kOlderPods);
+}
+
+void Rules::add_undivided(const Holder& holder, std::uint8_t list) {
+  if (!is_spared(holder)) add_running(holder, list, Candidate::Part::kWhole);
+}
+
+void Rules::add_running(const Holder& holder, std::uint8_t list, Candidate::Part part) {
+  const GangId gang = holder.admitted.gang;
   if (holder.protection == Protection::kFull) return;
   if (contest_.budgets != nullptr) {
     const std::int64_t least_lost = contest_.evicting->contains(gang) ? 0
@@ -85,15 +111,21 @@ void Rules::add_candidate(const Holder& holder, std::uint8_t list) {
   if (contest_.only_surplus &&
       (contest_.overlay->surplus(holder) == 0 || contest_.evicting->contains(gang)))
     return;
-  candidates_.push_back({&holder, holder.held, contest_.evicting->contains(gang), list});
-  Candidate& added = candidates_.back();
-  added.gpus = holder.gpus;
+  Candidate& added = append(holder, list, part);
   if (contest_.only_surplus) contest_.overlay->take_only(added, holder.surplus);
   added.is_deferred = contest_.budgets != nullptr && contest_.budgets->defers(holder.admitted);
-  if (contest_.victims == config::Victims::kKueue) return;
-  added.is_base = holder.is_base;
-  added.is_new_borrower = holder.queue != demand().queue && contest_.new_admissions != nullptr &&
-                          contest_.new_admissions->has_admitted(gang);
+}
+
+Candidate& Rules::append(const Holder& holder, std::uint8_t list, Candidate::Part part) {
+  const GangId gang = holder.admitted.gang;
+  Candidate& added = candidates_.emplace_back(
+      Candidate{&holder, holder.held, contest_.evicting->contains(gang), list});
+  added.gpus = holder.gpus;
+  added.part = part;
+  if (contest_.victims == config::Victims::kKueue) return added;
+  added.is_base = holder.is_base && part != Candidate::Part::kGrowth;
+  added.is_new_borrower = holder.queue != demand().queue && has_not_started(added, contest_);
+  return added;
 }
 
 bool Rules::goes_before(const Candidate& a, const Candidate& b) {

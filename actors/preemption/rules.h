@@ -68,6 +68,8 @@ class Rules {
   /// Adds the gangs of an active queue that Kueue's policy allows.
   void add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::uint8_t list);
   void add_candidate(const Holder& holder, std::uint8_t list);
+  /// The same for rules that move a gang, which keeps its new pods then.
+  void add_undivided(const Holder& holder, std::uint8_t list);
   /// Returns true if the gang uses contested quota, or room that counts by Contest::by_room.
   bool is_in_the_way(const Holder& holder) const;
   /// The order is by rank, then by time at risk, and then that of Holder.
@@ -77,10 +79,17 @@ class Rules {
   void set_attempts(std::vector<bool> attempts) { attempts_ = std::move(attempts); }
 
  private:
+  bool is_spared(const Holder& holder) const;
+  void add_running(const Holder& holder, std::uint8_t list, Candidate::Part part);
+  Candidate& append(const Holder& holder, std::uint8_t list, Candidate::Part part);
+
   const Contest& contest_;
   std::vector<Candidate> candidates_;
   std::vector<bool> attempts_{true};
 };
+
+/// Returns true if the candidate has got its pods in this instant.
+bool has_not_started(const Candidate& candidate, const Contest& contest);
 
 /// Returns true if a policy with this value lets the gang evict the victim.
 bool policy_allows(PreemptionPolicy::Whom whom, const Workload& gang, const Workload& victim);

@@ -282,13 +282,18 @@ Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool s
   Preemption found = take_result(choose_among(demand, make, shrinks, evictable, nullptr));
   if (!concerns_budgets(found)) return found;
   Budgets budgets = pending_disruptions();
+  const auto disrupts_pods = [&](const Victim& each) {
+    return context_.new_admissions == nullptr || !context_.new_admissions->loses_only_growth(each);
+  };
   for (const bool is_last_resort : {false, true}) {
     if (is_last_resort) budgets.allow_last_resort();
     for (int searches = 0; searches < kMostSearches; ++searches) {
       if (is_last_resort || searches > 0)
         found = choose_among(demand, make, shrinks, {}, &budgets).found;
       if (found.victims.empty()) break;
-      const bool is_approved = budgets.approve(found.victims);
+      const auto unstarted =
+          std::stable_partition(found.victims.begin(), found.victims.end(), disrupts_pods);
+      const bool is_approved = budgets.approve({found.victims.begin(), unstarted});
       if (is_approved) return found;
     }
   }
