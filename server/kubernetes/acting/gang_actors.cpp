@@ -11,6 +11,21 @@ Name actor_name(const Name& workload) {
   return {workload.namespace_name, "workload/" + workload.name};
 }
 
+/// Returns true if the gang is a victim whose eviction a disruption budget can refuse for good.
+bool may_be_refused(const core::WorkloadState& gang) {
+  const bool is_victim = gang.evicting ? gang.eviction == core::EvictionReason::kPreempted
+                                       : gang.shed && gang.preempted;
+  const bool is_reclaimed = gang.preempted && core::reclaims_quota(gang.preempted->reason);
+  const auto can_refuse = [&](const core::BudgetUse& each) {
+    return !each.can_suspend && !(is_reclaimed && each.yields_to_reclaim);
+  };
+  return is_victim && std::any_of(gang.facts.budgets.begin(), gang.facts.budgets.end(), can_refuse);
+}
+
+bool cannot_be_stopped(const core::WorkloadState& gang) {
+  return gang.admission && gang.facts.protection == core::Protection::kFull;
+}
+
 }  // namespace
 
 GangActors::GangActors(ActorPtr parent, Leadership shared, NodeOrdersFactory node_orders)
@@ -26,6 +41,7 @@ GangActors::GangActors(ActorPtr parent, Leadership shared, NodeOrdersFactory nod
   };
   shared_.on_refused_eviction = std::bind_front(&GangActors::back_off_preemptors, this);
   shared_.can_stop_all_victims = std::bind_front(&GangActors::can_stop_all_victims, this);
+  shared_.follow_other_victims = std::bind_front(&GangActors::follow_other_victims, this);
   shared_.idle = [this](const Name& name) {
     parent_->post([this, key = name.key()] {
       const auto found = running_.find(key);
@@ -61,6 +77,39 @@ bool GangActors::can_stop_all_victims(const core::WorkloadState& victim) const {
   return true;
 }
 
+/// After a failover, only the promises say for whom a gang is evicted.
+bool GangActors::have_same_preemptor(const core::WorkloadState& victim,
+                                     const core::WorkloadState& other) const {
+  const std::string key = other.workload->key();
+  if (victim.preempted) {
+    const std::string& preemptor = victim.preempted->workload;
+    return shared_.awaited.contains({key, preemptor}) ||
+           (other.preempted && other.preempted->workload == preemptor);
+  }
+  for (auto each = shared_.awaited.lower_bound({key, ""});
+       each != shared_.awaited.end() && each->first == key; ++each) {
+    if (shared_.awaited.contains({victim.workload->key(), each->second})) return true;
+  }
+  return false;
+}
+
+VictimStep GangActors::follow_other_victims(const core::WorkloadState& victim) const {
+  const bool goes_first = may_be_refused(victim);
+  VictimStep step = VictimStep::kStop;
+  for (const std::string& key : guarded_) {
+    const core::WorkloadState& other = *gangs_.at(key);
+    const auto actor = running_.find(key);
+    const bool is_awaited = !goes_first && actor != running_.end() && !actor->second->has_stopped();
+    const bool is_other = other.workload->uid != victim.workload->uid;
+    if (!is_other || !(is_awaited || cannot_be_stopped(other)) ||
+        !have_same_preemptor(victim, other))
+      continue;
+    if (cannot_be_stopped(other)) return VictimStep::kCancel;
+    step = VictimStep::kWait;
+  }
+  return step;
+}
+
 void GangActors::configure(const server::Basis& basis) {
   shared_.profile = *basis.settings->find_profile(basis.setup.profile);
   shared_.waits_for_ready = basis.settings->pods_ready.has_value();
@@ -89,6 +138,8 @@ void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {
           .key();
   if (after) {
     gangs_[key] = after;
+    const bool is_guarded = !gang.stored && (may_be_refused(gang) || cannot_be_stopped(gang));
+    is_guarded ? void(guarded_.insert(key)) : void(guarded_.erase(key));
     keys_[workload.uid].insert(key);
     keys_[workload.origin.uid].insert(key);
     return follow(key);
@@ -100,6 +151,7 @@ void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {
   if (std::set<std::string>& keys = keys_[workload.origin.uid]; keys.erase(key), keys.empty())
     keys_.erase(workload.origin.uid);
   gangs_.erase(known);
+  guarded_.erase(key);
   follow(key);
 }
 

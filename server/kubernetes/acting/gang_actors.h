@@ -40,6 +40,9 @@ class GangActors {
  private:
   void back_off_preemptors(const core::WorkloadState& victim);
   bool can_stop_all_victims(const core::WorkloadState& victim) const;
+  VictimStep follow_other_victims(const core::WorkloadState& victim) const;
+  bool have_same_preemptor(const core::WorkloadState& victim,
+                           const core::WorkloadState& other) const;
   void follow(const std::string& key, bool inherited = false);
   void count_queued(const live::GangPtr& gang, bool comes);
   void for_each_of(const std::string& uid, const std::function<void(GangActor&)>& call);
@@ -51,6 +54,9 @@ class GangActors {
   std::unordered_map<std::string, live::GangPtr> gangs_;
   std::unordered_map<std::string, std::set<std::string>> keys_;  // by the uids of gangs and of jobs
   std::unordered_map<std::string, std::unique_ptr<GangActor>> running_;
+  /// These are the keys of the victims that a budget may refuse, and of the gangs that cannot be
+  /// stopped for now.
+  std::set<std::string> guarded_;
 };
 
 }  // namespace tessera::kubernetes

@@ -39,6 +39,7 @@ KueueRecord::Outcome KueueRecord::reconcile(const core::WorkloadState& gang) {
 KueueRecord::Order KueueRecord::decide(const core::WorkloadState& gang,
                                        const KueueWorkload& workload) {
   const bool stops = gang.evicting || gang.shed;
+  if (!stops) turn_ = {};
   const bool differs = gang.admission && (!gang.theirs || stops);
   if (!workload.delegated) return differs ? Order(taking_back(workload)) : Order();
   if (workload.holds) check_late_admission(gang, workload);
@@ -134,7 +135,16 @@ KueueRecord::Order KueueRecord::evict(const core::WorkloadState& gang,
     write_eviction(gang, workload, {"NodeFailures", "An unhealthy node could not be replaced"});
     return {};
   }
-  if (!gang.preempted || !shared_.is_awaited(gang)) return taking_back(workload);
+  const VictimStep step =
+      gang.preempted && shared_.is_awaited(gang) ? turn_.next(shared_, gang) : VictimStep::kCancel;
+  if (step == VictimStep::kCancel) {
+    turn_ = {};
+    return taking_back(workload);
+  }
+  if (step == VictimStep::kWait) {
+    calls_.wake_at(calls_.now() + VictimTurn::kPause);
+    return {};
+  }
   write_eviction(gang, workload,
                  {"Preempted", "Preempted to accommodate " + gang.preempted->workload,
                   std::string(core::preemption_name(gang.preempted->reason))});

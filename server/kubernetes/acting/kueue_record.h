@@ -9,6 +9,7 @@
 #include "server/kubernetes/acting/confirmation.h"
 #include "server/kubernetes/acting/leadership.h"
 #include "server/kubernetes/acting/notices.h"
+#include "server/kubernetes/acting/victim_turn.h"
 #include "server/kubernetes/acting/waiting_reason.h"
 #include "server/kubernetes/acting/workload_requests.h"
 
@@ -51,6 +52,7 @@ class KueueRecord {
   Confirmation& confirmation_;
   Notices to_workload_, to_owner_;
   WaitingReason waiting_reason_;
+  VictimTurn turn_;
   std::string explained_slice_;  // The last reason was about the slice with this uid.
   std::string denial_;           // The API server has rejected the last writes for this reason.
   int denials_ = 0;

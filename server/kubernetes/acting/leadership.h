@@ -16,6 +16,8 @@ namespace tessera::kubernetes {
 
 class GangActor;
 
+enum class VictimStep : std::uint8_t { kStop, kWait, kCancel };
+
 struct Leadership {
   const config::ServerSettings& settings;
   Runtime& runtime;
@@ -45,6 +47,9 @@ struct Leadership {
   std::function<void(const core::WorkloadState&)> on_refused_eviction = {};
   /// Returns true if the disruption budgets allow stopping all victims of that victim's preemptor.
   std::function<bool(const core::WorkloadState&)> can_stop_all_victims = {};
+  /// A victim waits for the others of its preemptor that a budget may refuse, and is cancelled if
+  /// one of those cannot be stopped.
+  std::function<VictimStep(const core::WorkloadState&)> follow_other_victims = {};
   std::uint64_t leads_from = 0;  // This is the Mirror::tick() at which it began to lead.
   std::map<std::string, GangActor*> blocked = {};    // They wait for room on a node.
   std::unordered_multiset<std::string> queued = {};  // These are the keys of the queued gangs.

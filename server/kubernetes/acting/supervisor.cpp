@@ -243,6 +243,8 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   Directive withdrawn = withdrawal(gang, denial);
   if (withdrawn.order) return withdrawn;
   if (gang.shed) return shedding(gang);
+  run_.turn = {};
+  run_.stopped_at = 0;
   if (Directive lost = lost_room(gang); !lost.protect.empty()) return lost;
 
   run_.progress.is_reclaimed = false;
@@ -584,6 +586,9 @@ std::optional<core::GangOrder> Supervisor::keep_used_slots(const core::WorkloadS
 Directive Supervisor::cancellation(const core::WorkloadState& gang, bool was_blocked) {
   core::GangOrder order = order_to(What::kCancel);
   order.facts.emplace(gang.facts).budgets = budgets_of(mirror_, gang);
+  // The scheduler may choose the gang again at once.
+  run_.turn = {};
+  if (!was_blocked) run_.progress.since(Wait::kStop) = 0;
   if (was_blocked) {
     spared_until_ =
         calls_.now() + doubled(4 * shared_.settings.bind_timeout,
@@ -593,6 +598,15 @@ Directive Supervisor::cancellation(const core::WorkloadState& gang, bool was_blo
   return {std::move(order)};
 }
 
+VictimStep Supervisor::step_of_victim(const core::WorkloadState& gang,
+                                      const core::GangCondition& condition) {
+  const bool is_victim =
+      gang.evicting ? gang.eviction == EvictionReason::kPreempted : gang.preempted.has_value();
+  const bool may_be_spared = is_victim && condition.stops && condition.stop_is_needed &&
+                             !condition.stop_is_requested && run_.progress.since(Wait::kStop) == 0;
+  return may_be_spared ? run_.turn.next(shared_, gang) : VictimStep::kStop;
+}
+
 /// The gang keeps the slots of these pods until they are gone or overdue.
 Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
                            core::GangCondition condition) {
@@ -600,6 +614,12 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
   const auto running =
       std::count_if(pods.begin(), pods.end(), [](const Pod* pod) { return pod->runs(); });
   condition.stops = running > 0;
+  const VictimStep turn = step_of_victim(gang, condition);
+  if (turn == VictimStep::kWait) {
+    set_timer(calls_.now() + VictimTurn::kPause);
+    return {.holds = true};
+  }
+  if (turn == VictimStep::kCancel) condition.stop_is_needed = false;
   condition.stop_is_blocked = !writer_.outcome().stop_refusal.empty();
   if (!condition.stop_is_blocked) mark(Wait::kStop, -running);
   if (gang.preempted) run_.progress.is_reclaimed = core::reclaims_quota(gang.preempted->reason);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "server/kubernetes/acting/census.h"
+#include "server/kubernetes/acting/victim_turn.h"
 #include "server/kubernetes/acting/workload_writer.h"
 
 namespace tessera::kubernetes {
@@ -29,6 +30,8 @@ class Supervisor {
   const Census& census() const { return census_; }
   const core::GangProgress& progress() const { return run_.progress; }
   bool began() const { return run_.began; }
+  /// Returns true if the stop of the pods that it loses can no longer be refused.
+  bool has_stopped() const { return run_.stopped_at != 0; }
   void note_pod(const Pod& pod);
   /// The admission that it has looked after has ended.
   void end_admission() { run_ = {}; }
@@ -55,6 +58,7 @@ class Supervisor {
     std::vector<std::string> avoided;
     std::vector<std::string> rejecting_nodes;  // The scheduler does not know of these yet.
     std::map<core::Wait, std::int64_t> marks;  // A wait starts again when its mark rises.
+    VictimTurn turn;
   };
 
   Directive adopt(const core::WorkloadState& gang, const GangRecord* record);
@@ -83,6 +87,7 @@ class Supervisor {
   Directive shedding(const core::WorkloadState& gang);
   std::optional<core::GangOrder> keep_used_slots(const core::WorkloadState& gang,
                                                  const std::vector<const Pod*>& pods);
+  VictimStep step_of_victim(const core::WorkloadState& gang, const core::GangCondition& condition);
   Directive cancellation(const core::WorkloadState& gang, bool was_blocked);
   Directive stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
                  core::GangCondition condition);

@@ -64,6 +64,8 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   /// lists keep expiring, that lasts until one ends.
   bool is_failing() const { return !failure_.empty(); }
   const std::string& failure() const { return failure_; }
+  /// Returns true while a list is under way, so that some objects may be outdated or gone.
+  bool is_listing() const { return complete_list_ != lists_; }
   /// Returns true if it fails because the kind is forbidden or not served, which can last.
   bool is_denied() const { return is_failing() && denied_; }
   std::size_t size() const { return known_.size(); }
@@ -101,7 +103,6 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
     Backoff backoff;
   };
 
-  bool is_listing() const { return complete_list_ != lists_; }
   void interrupt(Requests& requests);
   void interrupt() { interrupt(list_), interrupt(watch_); }
   /// `call` runs only if the requests have not been interrupted meanwhile.

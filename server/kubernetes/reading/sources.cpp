@@ -148,6 +148,11 @@ std::string Sources::trouble() const {
   return {};
 }
 
+bool Sources::has_outdated_pods() const {
+  const Reflector* pods = find(pod_resource());
+  return pods != nullptr && pods->is_listing();
+}
+
 std::map<std::string, std::string> Sources::unavailable() const {
   std::map<std::string, std::string> all;
   for (const auto& [name, reflector] : reflectors_) {

@@ -54,6 +54,8 @@ class Sources {
   bool loaded() const;
   /// Says why nodes, pods or Gangs are not known as they are now, or returns an empty text.
   std::string trouble() const;
+  /// Returns true while the pods are listed again, because their watch has missed changes.
+  bool has_outdated_pods() const;
   /// Returns the kinds that cannot be listed or discovered, each with the failure.
   std::map<std::string, std::string> unavailable() const;
   /// Takes a key of unavailable(), and returns true if that kind is forbidden or not served.

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// VictimTurn: when the first pod of a preempted gang may be stopped. A stop cannot be undone, so it
+// waits while the preemption may still come to nothing:
+//
+// - The pods are being listed again. The scheduler has then chosen the victim on outdated pods, so
+//   the eviction is cancelled after the list, and the preemptor searches again.
+// - A disruption budget may still refuse another victim of the same preemptor.
+#pragma once
+
+#include "server/kubernetes/acting/leadership.h"
+
+namespace tessera::kubernetes {
+
+class VictimTurn {
+ public:
+  /// Nobody wakes a victim that waits, so it asks again after this time.
+  static constexpr std::int64_t kPause = 250 * kMillisecond;
+
+  /// Call this for one eviction, as long as the gang has pods to stop.
+  VictimStep next(const Leadership& shared, const core::WorkloadState& victim) {
+    if (state_ == State::kBegun) return VictimStep::kStop;
+    if (shared.sources.has_outdated_pods()) {
+      state_ = State::kAwaitsList;
+      return VictimStep::kWait;
+    }
+    if (state_ == State::kAwaitsList) return VictimStep::kCancel;
+    const VictimStep step = shared.follow_other_victims(victim);
+    if (step == VictimStep::kStop) state_ = State::kBegun;
+    return step;
+  }
+
+ private:
+  enum class State : std::uint8_t { kNew, kAwaitsList, kBegun };
+  State state_ = State::kNew;
+};
+
+}  // namespace tessera::kubernetes
