@@ -16,7 +16,7 @@ namespace tessera::core {
 
 /// The cost of evicting some candidates. Earlier members weigh more.
 struct VictimPrice {
-  std::int64_t borrowed_gpus = 0;  // It stays 0 unless the search must be thrifty with them.
+  std::int64_t borrowed_gpus = 0;  // They are weighted by their queue, and 0 in the first pass.
   std::int64_t highest_rank = 0;
   std::int64_t lost_gpu_seconds = 0, gpus = 0;
 

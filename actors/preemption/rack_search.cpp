@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
 #include <numeric>
 #include <queue>
 
@@ -42,11 +43,35 @@ VictimPool pool_of(Rules& rules, const Demand& demand, bool borrows) {
   return pool;
 }
 
-/// Returns the pool for a search that spends as few borrowed GPUs as it can.
-VictimPool thrifty(VictimPool pool, QuotaNode own) {
-  for (std::size_t m = 0; m < pool.prices.size(); ++m)
+/// Returns for each queue what one of its GPUs weighs. A queue that can lose only a small part of
+/// its candidates weighs more, because its borrowed quota runs out first.
+std::map<QuotaNode, std::int64_t> scarcities(const VictimPool& pool, VictimSet& scratch) {
+  constexpr std::int64_t kSteps = 16;
+  std::map<QuotaNode, Candidates> by_queue;
+  for (Candidate* each : pool.candidates) by_queue[each->holder->queue].push_back(each);
+  std::map<QuotaNode, std::int64_t> weights;
+  for (const auto& [queue, all] : by_queue) {
+    std::int64_t losable = 0, kept = 0;
+    for (Candidate* each : all) {
+      std::int64_t& sum = kept == 0 && scratch.add(*each) ? losable : kept;
+      sum = topology::saturating_add(sum, each->gpus);
+    }
+    scratch.cut_to(0);
+    weights[queue] =
+        1 + topology::saturating_mul(kept, kSteps) / std::max<std::int64_t>(1, losable);
+  }
+  return weights;
+}
+
+/// Returns the pool for a search that spends as little borrowed quota as it can.
+VictimPool thrifty(VictimPool pool, Rules& rules, Overlay& overlay, bool borrows) {
+  VictimSet scratch(rules, overlay, borrows);
+  std::map<QuotaNode, std::int64_t> weights = scarcities(pool, scratch);
+  weights[overlay.demand().queue] = 0;
+  for (std::size_t m = 0; m < pool.prices.size(); ++m) {
     pool.prices[m].borrowed_gpus =
-        pool.candidates[m]->holder->queue == own ? 0 : pool.prices[m].gpus;
+        topology::saturating_mul(pool.prices[m].gpus, weights[pool.candidates[m]->holder->queue]);
+  }
   std::vector<std::size_t> order(pool.prices.size());
   std::iota(order.begin(), order.end(), 0);
   std::stable_sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
@@ -333,9 +358,8 @@ Candidates victims_by_racks(Rules& rules, Overlay& overlay, bool borrows) {
   if (pool.candidates.empty()) return {};
   Candidates found = RackSearch(rules, overlay, borrows, units, pool).run();
   if (!found.empty()) return found;
-  return RackSearch(rules, overlay, borrows, units,
-                    thrifty(std::move(pool), overlay.demand().queue))
-      .run();
+  pool = thrifty(std::move(pool), rules, overlay, borrows);
+  return RackSearch(rules, overlay, borrows, units, std::move(pool)).run();
 }
 
 }  // namespace tessera::core
