@@ -233,7 +233,9 @@ std::vector<SleeperId> PlannerState::find_helped(const PlanRequest& request, boo
                   [](const Input& each) { return std::holds_alternative<BudgetUpdate>(each); });
   const bool helps_all = anew || (has_other_budgets && awaits_budget_);
   if (has_other_budgets) awaits_budget_ = false;
-  const Provisional provisional = options_.skips_searches ? provisional_ : Provisional::kOutdated;
+  const bool has_waiting_gangs = !request.windows.empty() && !request.windows.front().promised;
+  const Provisional provisional =
+      options_.skips_searches && !has_waiting_gangs ? provisional_ : Provisional::kOutdated;
   if (!request.sleepers.empty()) provisional_ = Provisional::kCurrent;
   if (!helps_all) return helped_by(worlds().changes(), provisional, request.sleepers, context());
   std::vector<SleeperId> all;

@@ -291,6 +291,8 @@ class SequentialPlan {
     if (preempts) told.preemption = preempt(item, *planned, *standing.queue, patience);
     if (preempts && !told.preemption && !patience)
       told.detail = preemptor_.obstacle(*planned, *standing.queue);
+    // The obstacle may be a gang of this plan, which the next one can withdraw.
+    if (preempts && !told.detail.empty() && builder_.can_withdraw()) ends_ = true;
     if (ends_) return false;
     Refused refused{item.gang, builder_.placed(),
                     hope_of(*item.workload, *standing.queue, attempt, *context_)};

@@ -204,13 +204,19 @@ class Wakeups {
 
 std::vector<SleeperId> helped_by(const CapacityChanges& changes, Provisional provisional,
                                  std::span<const Sleeper> sleepers, const PlanContext& context) {
-  std::vector<SleeperId> helped;
-  if (sleepers.empty()) return helped;
-  Wakeups wakeups(changes, provisional, context);
-  for (const Sleeper& each : sleepers) {
-    if (wakeups.helps(each)) helped.push_back(each.id);
-  }
-  return helped;
+  if (sleepers.empty()) return {};
+  const auto find = [&](Provisional state) {
+    Wakeups wakeups(changes, state, context);
+    std::vector<SleeperId> helped;
+    for (const Sleeper& each : sleepers) {
+      if (wakeups.helps(each)) helped.push_back(each.id);
+    }
+    return helped;
+  };
+  std::vector<SleeperId> helped = find(provisional);
+  // A gang that is woken may start or evict before the others have their turn.
+  return helped.empty() || provisional == Provisional::kOutdated ? helped
+                                                                 : find(Provisional::kOutdated);
 }
 
 }  // namespace tessera::core

@@ -27,7 +27,7 @@
 namespace tessera::core {
 
 /// Provisional refusals are outdated if an admission, an eviction or a reservation has changed
-/// since the last update.
+/// since the last update, or may change in this cycle.
 enum class Provisional : std::uint8_t { kCurrent, kOutdated };
 
 /// The changes are applied, and the promises of the last plan are still booked.

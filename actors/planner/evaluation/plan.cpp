@@ -221,10 +221,9 @@ std::set<GangId> PlanBuilder::placed_gangs() const {
 bool PlanBuilder::must_end_before(const PlanQueue& queue,
                                   const std::vector<Victim>& victims) const {
   const std::set<GangId> placed = placed_gangs();
-  const bool can_withdraw = context_->options->profile.hold && !placed.empty();
   return std::any_of(victims.begin(), victims.end(), [&](const Victim& each) {
     return placed.contains(each.held.gang) ||
-           (can_withdraw && each.held.admission->cluster_queue != queue.name);
+           (can_withdraw() && each.held.admission->cluster_queue != queue.name);
   });
 }
 

@@ -117,6 +117,8 @@ class PlanBuilder {
 
   std::size_t placed() const { return plan_.placed.size(); }
   std::set<GangId> placed_gangs() const;
+  /// Returns true if it has admissions that a preemptor of the next plan could withdraw.
+  bool can_withdraw() const { return context_->options->profile.hold && placed() > 0; }
   /// Returns true if a gang of this queue may evict the victims only in the next plan, which knows
   /// the admissions of this one as new. One of them is a victim, or may be a borrower that must
   /// give way first.

@@ -81,15 +81,13 @@ bool Preemptor::may_displace(const Workload& workload, const PlanQueue& queue) c
          core::may_displace(workload, context_.options->profile.protected_gpus);
 }
 
-/// Returns the part of the queue's policy that can give the gang a victim.
+/// Leaves out the gang's own queue if that has no victim, so that more gangs share a count of
+/// racks.
 PreemptionPolicy Preemptor::useful_policy(const Workload& workload, const PlanQueue& queue) {
   if (is_forbidden(workload) || displaces()) return {};
   PreemptionPolicy policy = queue.preemption;
-  if (!context_.options->skips_searches) return policy;
-  if (!has_own_candidates(context_, workload, queue))
+  if (context_.options->skips_searches && !has_own_candidates(context_, workload, queue))
     policy.within_queue = PreemptionPolicy::Whom::kNever;
-  if (!may_evict_from_cohort(context_, workload, queue, claimed()))
-    policy.within_cohort = PreemptionPolicy::Whom::kNever;
   return policy;
 }
 
@@ -124,7 +122,10 @@ bool Preemptor::could_make_room(const Workload& workload, const PlanQueue& queue
 
 bool Preemptor::is_worth_searching(const Workload& workload, const PlanQueue& queue) {
   if (queue.is_kai || !queue.quota) return true;
-  const PreemptionPolicy policy = useful_policy(workload, queue);
+  PreemptionPolicy policy = useful_policy(workload, queue);
+  if (context_.options->skips_searches &&
+      !may_evict_from_cohort(context_, workload, queue, claimed()))
+    policy.within_cohort = PreemptionPolicy::Whom::kNever;
   const bool has_nobody = policy.within_queue == PreemptionPolicy::Whom::kNever &&
                           policy.within_cohort == PreemptionPolicy::Whom::kNever && !displaces() &&
                           claimed().empty();
