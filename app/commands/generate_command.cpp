@@ -31,6 +31,8 @@ class LinePrinter {
 };
 
 int print_cluster(const ClusterPlan& plan) {
+  if (plan.preemption && plan.queues == 0)
+    throw UsageError("--preemption needs queues: --queues N");
   LinePrinter out;
   generate_cluster(plan, [&](std::string_view line) { out.add(line); });
   out.flush();
@@ -127,11 +129,12 @@ int print_trace(const GenerateTraceFlags& flags) {
 }
 
 void add_generate_cluster(CLI::App& parent, Run& run) {
-  const auto [command, plan] =
-      add_command(parent, run, "cluster", "Print the Nodes of a cluster of equal racks",
-                  "  tessera generate cluster --racks 48 > cluster.jsonl\n"
-                  "  tessera generate cluster --racks 48 --queues 3 --down 0.02 > cluster.jsonl\n",
-                  print_cluster);
+  const auto [command, plan] = add_command(
+      parent, run, "cluster", "Print the Nodes of a cluster of equal racks",
+      "  tessera generate cluster --racks 48 > cluster.jsonl\n"
+      "  tessera generate cluster --racks 48 --queues 3 --down 0.02 > cluster.jsonl\n"
+      "  tessera generate cluster --racks 480 --queues 30 --preemption > cluster.jsonl\n",
+      print_cluster);
   command->add_option("--racks", plan->racks, "The number of racks")
       ->check(between(1, 10'000'000))
       ->required();
@@ -151,6 +154,8 @@ void add_generate_cluster(CLI::App& parent, Run& run) {
       ->add_option("--queues", plan->queues,
                    "Add this many queues, which share the cluster equally and may borrow")
       ->check(between(0, 100'000));
+  command->add_flag("--preemption", plan->preemption,
+                    "Let the queues evict lower priorities and reclaim their quota");
   command->add_flag("--kwok", plan->kwok, "Mark and taint the nodes for kwok");
   command
       ->add_option("--seed", plan->seed,

@@ -47,6 +47,10 @@ void generate_queues(const ClusterPlan& plan, const output::TextSink& out) {
          R"({"nodeLabel":"nvidia.com/gpu.clique"},{"nodeLabel":"kubernetes.io/hostname"}])");
   object("ResourceFlavor", R"("name":"gb200")",
          R"("nodeLabels":{"kubernetes.io/os":"linux"},"topologyName":"nvl")");
+  const std::string policy =
+      plan.preemption
+          ? R"("preemption":{"withinClusterQueue":"LowerPriority","reclaimWithinCohort":"Any"},)"
+          : "";
   for (std::int64_t queue = 0; queue < plan.queues; ++queue) {
     const auto quota = [&](const char* resource, std::int64_t of_tray, const char* unit) {
       const std::int64_t all = plan.racks * plan.trays * of_tray;
@@ -56,8 +60,9 @@ void generate_queues(const ClusterPlan& plan, const output::TextSink& out) {
     };
     const std::string name = "\"team-" + std::to_string(queue) + "\"";
     object("ClusterQueue", R"("name":)" + name,
-           R"("cohortName":"all","namespaceSelector":{},"resourceGroups":[{"coveredResources":)"
-           R"(["cpu","memory","nvidia.com/gpu"],"flavors":[{"name":"gb200","resources":[)" +
+           R"("cohortName":"all",)" + policy +
+               R"("namespaceSelector":{},"resourceGroups":[{"coveredResources":)"
+               R"(["cpu","memory","nvidia.com/gpu"],"flavors":[{"name":"gb200","resources":[)" +
                quota("cpu", kCoresOfTray, "") + "," + quota("memory", kGibibytesOfTray, "Gi") +
                "," + quota("nvidia.com/gpu", plan.gpus, "") + "]}]}]");
     object("LocalQueue", R"("namespace":"default","name":)" + name, R"("clusterQueue":)" + name);

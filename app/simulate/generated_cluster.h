@@ -14,6 +14,7 @@ struct ClusterPlan {
   std::int64_t racks = 1, trays = 18, gpus = 4, racks_per_block = 8;
   double down = 0;  // the share of nodes that are not ready
   std::int64_t queues = 0;
+  bool preemption = false;  // The queues evict lower priorities, and reclaim their quota.
   bool kwok = false;
   std::uint64_t seed = 1;
 };

@@ -84,6 +84,19 @@ TEST_F(Tuning, AGeneratedClusterHasWhatItsFlagsSay) {
   EXPECT_EQ(run["finished"], 200);
 }
 
+TEST_F(Tuning, GeneratedQueuesReclaimOnlyWithTheirFlag) {
+  const auto evicts = [&](const Words& more) {
+    const Words words = {"generate", "cluster", "--racks", "6", "--queues", "3"};
+    const std::string file = scratch.file("p.jsonl", tessera(with(words, more)).out);
+    const Tree run =
+        json_answer({"simulate", "-C", file, "--mix", "llm", "--gangs", "300", "--load", "2"});
+    return run["gpuHours"]["lostToPreemption"].get<double>() > 0;
+  };
+  EXPECT_TRUE(evicts({"--preemption"}));
+  EXPECT_FALSE(evicts({}));
+  EXPECT_EQ(tessera({"generate", "cluster", "--racks", "6", "--preemption"}).exit, 2);
+}
+
 TEST_F(Tuning, AGeneratedTraceHasItsLoadItsLimitsAndOnlySizesThatFit) {
   const Words words = {"generate", "trace",   "-C",   cluster,  "--mix",
                        "mixed",    "--gangs", "2000", "--load", "0.6"};
