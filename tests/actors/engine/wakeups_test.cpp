@@ -101,6 +101,36 @@ TEST_F(BesideAWaitingGang, FreeQuotaWakesOnlyAGangThatLackedIt) {
   EXPECT_EQ(refused_for_room, std::vector<std::string>{"large"});
 }
 
+TEST(BesideAReservation, ASmallPodWakesAPreemptorOnlyAfterAnAdmission) {
+  ClusterBuilder builder;
+  builder.hosts("b/r1/a:4 b/r1/b:4 b/r2/c:4").flavor("f");
+  builder.queue("q", {"f"}, 100).preemption.within_queue = Whom::kLowerPriority;
+  builder.admitted("low", test::pods("main", 2, 4), "a:1 b:1", "f").status.admitted_at = 0;
+  EngineOptions options{.profile = config::goodput_profile()};
+  options.profile.limit_weight = options.profile.work_weight = options.profile.no_limit_delay = 0;
+  Running running(builder.build(), options);
+  const std::int64_t now = 3600 * config::kNanosPerSecond;
+  running.tell(Advance{now});
+  for (const std::int64_t gpus : {4, 3}) {  // The first gang becomes the holder.
+    Workload patient = gang("patient" + std::to_string(gpus), 2, gpus);
+    patient.gang.pod_sets[0] = test::required(patient.gang.pod_sets[0], test::kRack);
+    patient.priority = gpus;
+    patient.created = now;
+    running.submit(patient);
+  }
+  const auto solves_for_a_pod = [&] {
+    const std::uint64_t before = running.engine().counters().solves;
+    running.update(ClusterBuilder().bound_pod("small", "a", 0));
+    running.delete_pod("small");
+    return running.engine().counters().solves - before;
+  };
+  EXPECT_EQ(solves_for_a_pod(), 1U);  // The reservation is new.
+  EXPECT_EQ(solves_for_a_pod(), 0U);
+  running.submit(gang("other", 1, 4));
+  EXPECT_EQ(solves_for_a_pod(), 1U);
+  EXPECT_EQ(solves_for_a_pod(), 0U);
+}
+
 TEST(ExclusiveDomains, LabelsAndPodsAreFollowedInPlace) {
   ClusterBuilder builder = base(100);
   Running running(builder.build());

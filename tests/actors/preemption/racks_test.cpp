@@ -80,7 +80,8 @@ class RackScene {
     waits.created = 0;
     engine.submit({Submit{std::make_shared<const Workload>(waits)}});
     auto record = engine.settle().at(0);
-    EXPECT_EQ(engine.counters().parallel_searches > 0, options.solver_threads > 1);
+    const bool counts_racks = priority > 0 || options.profile.backfill;
+    EXPECT_EQ(engine.counters().parallel_searches > 0, counts_racks && options.solver_threads > 1);
     return record;
   }
 
