@@ -16,7 +16,12 @@ constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
     kWithinQuota{"quota of a release", "it is enough"},
     kQueuesCameLate{"quota of a release", "gangs may have started before the queues existed", 0.5},
     kDoesNotFit{"waiting gang at rest", "it does not fit"},
-    kBehindHolder{"waiting gang at rest", "a reservation or an empty slot may be in its way", 6};
+    kBehindHolder{"waiting gang at rest", "a reservation or an empty slot may be in its way", 6},
+    kCannotReclaim{"waiting gang within its quota", "no smaller borrowers would make room"},
+    kReclaimBehindHolder{"waiting gang within its quota",
+                         "a reservation or an empty slot may be in its way", 10},
+    kReclaimMissed{"waiting gang within its quota",
+                   "the greedy search by racks has missed a set, and the Gang says so", 3};
 
 std::set<std::string> recorded_nodes(const Json& gang) {
   std::set<std::string> nodes;
@@ -301,8 +306,62 @@ bool Checker::fits(const Json& owner, Usage& used) {
         (number(node, {"status", "allocatable", kGpu}) - used.by_node[name]) / gpus;
     room[rack_of(node)] += is_spread(pod) ? std::min<std::int64_t>(pods, 1) : pods;
   }
-  return std::any_of(room.begin(), room.end(),
-                     [&](const auto& each) { return each.second >= least_pods(owner); });
+  const std::int64_t slice = number(pod, {"metadata", "annotations", kSliceAnnotation});
+  std::int64_t pods = 0;
+  for (const auto& [rack, own] : room)
+    pods = slice > 0 ? pods + own - own % slice : std::max(pods, own);
+  return pods >= least_pods(owner);
+}
+
+/// Returns the Jobs and StatefulSets of the other queues in the cohort that run whole, have no
+/// budget, and have fewer GPUs. The smallest come first.
+std::vector<Checker::Borrower> Checker::borrowers(const std::string& queue,
+                                                  std::int64_t below_gpus) {
+  std::vector<Borrower> all;
+  for (const auto& [key, gang] : server_.all("gangs")) {
+    const std::string& name = owner_of(gang);
+    Borrower own{text(admission_of(gang), {"clusterQueue"}), 0, {}};
+    const bool is_plain = is_admitted(gang) && text(gang, {"status", "reason"}).empty() &&
+                          !workloads_.owner(name).is_null() &&
+                          server_.get("poddisruptionbudgets", name).is_null();
+    if (!is_plain || own.queue == queue || !past_.may_reclaim(queue, own.queue, kNever)) continue;
+    for (const std::string& each : workloads_.pods_of(name)) {
+      const Json& pod = server_.get("pods", each);
+      if (!is_running(pod)) continue;
+      own.gpus += gpus_of(pod);
+      own.by_node[node_of(pod)] += gpus_of(pod);
+    }
+    if (own.gpus < below_gpus) all.push_back(std::move(own));
+  }
+  std::stable_sort(all.begin(), all.end(),
+                   [](const Borrower& a, const Borrower& b) { return a.gpus < b.gpus; });
+  return all;
+}
+
+/// Tries each set of borrowers that can go while their queues borrow.
+bool Checker::could_reclaim(const Json& owner, Usage used, std::span<const Borrower> borrowers) {
+  if (borrowers.empty()) return fits(owner, used);
+  if (could_reclaim(owner, used, borrowers.subspan(1))) return true;
+  const Borrower& first = borrowers.front();
+  if (used.by_queue[first.queue] <= nominal_gpus(queues_[first.queue])) return false;
+  used.by_queue[first.queue] -= first.gpus;
+  for (const auto& [node, gpus] : first.by_node) used.by_node[node] -= gpus;
+  return could_reclaim(owner, std::move(used), borrowers.subspan(1));
+}
+
+void Checker::check_reclaim(const Json& owner, const Json& gang, bool may_be_passed, Usage& used) {
+  const std::string& queue = text(owner, {"metadata", "labels", kQueueLabel});
+  const std::int64_t gpus = least_pods(owner) * gpus_of(workloads_.next_pod(owner, 0));
+  const bool is_within_quota = !server_.get("clusterqueues", queue).is_null() &&
+                               !text(queues_[queue], {"spec", "cohortName"}).empty() &&
+                               std::max(used.by_queue[queue], past_.charged_gpus()[queue]) + gpus <=
+                                   nominal_gpus(queues_[queue]);
+  if (!is_within_quota) return;
+  if (!could_reclaim(owner, used, borrowers(queue, gpus))) return network_.pass(kCannotReclaim);
+  if (may_be_passed) return network_.pass(kReclaimBehindHolder);
+  if (text(gang, {"status", "message"}).ends_with("would not free enough whole racks"))
+    return network_.pass(kReclaimMissed);
+  report(5, name_of(owner) + " could reclaim its quota");
 }
 
 void Checker::check_progress() {
@@ -371,6 +430,7 @@ void Checker::check_workload(const Json& owner, const Json& gang, bool may_be_pa
     const bool has_room = fits(owner, used);
     network_.pass(has_room ? kBehindHolder : kDoesNotFit);
     if (has_room && !may_be_passed) report(5, what + " fits");
+    if (!has_room) check_reclaim(owner, gang, may_be_passed, used);
   }
   if (text(gang, {"status", "ready"}) !=
       std::to_string(runs) + "/" + std::to_string(wanted_pods(owner)))

@@ -3,6 +3,8 @@
 // with the product.
 #pragma once
 
+#include <span>
+
 #include "tests/server/simulation/repair_checker.h"
 #include "tests/server/simulation/restart_checker.h"
 #include "tests/server/simulation/stop_checker.h"
@@ -53,6 +55,13 @@ class Checker {
         replicas;  // These replicas of a PodGroup have had slots for their minimum.
   };
 
+  /// A running workload of another queue.
+  struct Borrower {
+    std::string queue;
+    std::int64_t gpus = 0;
+    std::map<std::string, std::int64_t> by_node;
+  };
+
   void follow(const std::string& resource, const Json& before, const Json& after);
   void note_record(const Json& gang);
   void check_node(const std::string& name, std::int64_t gpus, const Json& pod,
@@ -67,6 +76,9 @@ class Checker {
   Usage usage();
   std::int64_t free_quota(const std::string& queue, Usage& used);
   bool fits(const Json& owner, Usage& used);
+  std::vector<Borrower> borrowers(const std::string& queue, std::int64_t below_gpus);
+  bool could_reclaim(const Json& owner, Usage used, std::span<const Borrower> borrowers);
+  void check_reclaim(const Json& owner, const Json& gang, bool may_be_passed, Usage& used);
 
   Network& network_;
   FakeApiServer& server_;

@@ -24,5 +24,7 @@ Outcome run_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
 Outcome run_delegated_history(std::uint64_t seed);
 /// Plays a history in which gangs order their nodes from an autoscaler.
 Outcome run_provisioning_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
+/// Plays a history in which a team asks for its own racks, after others have kept them busy.
+Outcome run_reclaim_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
 
 }  // namespace tessera::simulation

@@ -26,6 +26,7 @@ enum class PlantedBug : std::uint8_t {
   kNoDeadline,        // bindTimeout never ends.
   kNoReason,          // The reason of a gang that lacks quota is lost.
   kRewritesGangs,     // A field of each Gang is lost, and written again.
+  kReclaimsByAge,     // A reclaim takes its victims in the order of Kueue.
   kNoHeldNodes,       // Open slots hold no nodes.
   // These break guarantee 3.
   kEvictsAtTakeover,    // A new leader evicts the running gangs.

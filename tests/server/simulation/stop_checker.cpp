@@ -82,8 +82,6 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     const Json& evicted = condition_of(after, "Evicted");
     const std::int64_t pods = past_.running(name_of(after));
     network_.findings.stopped_pods += pods;
-    if (text(condition_of(after, "Preempted"), {"reason"}) == "InClusterQueue")
-      promised_in_[text(after, {"spec", "queueName"})] = loop_.now();
     if (pods == 0 || evicted["reason"] != "Preempted") return;
     if (!is_true(after, "Preempted") && network_.lag.is_raised())
       return network_.pass(kLateAdmission);
@@ -204,11 +202,6 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
     if (may_preempt(past, past_.workload(victim), stated.horizon)) stop.preemptors.push_back(name);
     is_in_cohort = is_in_cohort || may_preempt(past, past_.workload(victim), kNever);
   }
-  // A Job can grow by borrowing, and lose that growth to the preemptor in the same instant.
-  const Json& job = server_.get("jobs", victim);
-  const std::int64_t slots = std::ssize(stated.slots) + std::ssize(stated.shed);
-  const bool may_grow = !job.is_null() && slots > 0 && slots < wanted_pods(job);
-  if (stop.preemptors.empty() && is_in_cohort && may_grow) return network_.pass(kBorrowsUnseen);
   if (stop.preemptors.empty() && is_in_cohort)
     return loop_.after(kLongestStop, [=, this] { check_later_borrower(stop, message); });
   if (stop.preemptors.empty())
@@ -242,14 +235,9 @@ void StopChecker::follow_up(const Preemption& stop, const Statement& stated) {
   await_preemptor(stop);
 }
 
-/// The leader counts the quota of a gang from its decision on, and a Workload shows no promise.
+/// The leader counts the quota of a gang from its decision on.
 void StopChecker::check_later_borrower(const Preemption& stop, const std::string& message) {
   const WorkloadPast& own = past_.workload(stop.victim);
-  const bool may_have_grown = !server_.get("podgroups", stop.victim).is_null() &&
-                              own.changed >= stop.horizon && own.waited >= stop.horizon;
-  const auto has_promise = [&](const auto& queue) { return promised_in_[queue] >= stop.horizon; };
-  if (may_have_grown || std::any_of(own.queues.begin(), own.queues.end(), has_promise))
-    return network_.pass(kBorrowsUnseen);
   for (const auto& [name, other] : past_.workloads()) {
     const bool is_neighbor = name != stop.victim && other.queues == own.queues;
     if (is_neighbor && other.started_pod >= stop.time) return network_.pass(kBorrowsUnseen);

@@ -62,8 +62,6 @@ class StopChecker {
   std::map<std::string, std::int64_t> lacked_quota_;
   /// This also counts the quota that was given back within the lag before a promise.
   std::map<std::string, std::int64_t> lacked_quota_lately_;
-  /// This says by queue when one of its Workloads last preempted another one.
-  std::map<std::string, std::int64_t> promised_in_;
   /// With reclaimIgnoresBudgets, the last victim of a preemptor is deleted later than the others.
   std::map<std::string, std::int64_t> budget_ignored_at_;
 };

@@ -62,6 +62,10 @@ TEST(Histories, WithAnAutoscalerKeepTheGuarantees) {
   play_histories([](std::uint64_t seed) { return run_provisioning_history(seed); });
 }
 
+TEST(Histories, OfAnOldCohortKeepTheGuarantees) {
+  play_histories([](std::uint64_t seed) { return run_reclaim_history(seed); });
+}
+
 TEST(Histories, OfDelegatedQueuesReachTheHardCases) {
   std::set<std::string> missing = {"Preempted to accommodate", "could not be replaced",
                                    "another scheduler admitted", "force=true 409", "/binding 201"};
@@ -213,6 +217,15 @@ TEST(PlantedConnectorBugs, KeepsRequestsBreaksGuarantee2) {
                            .violation.starts_with("guarantee 2"))
     ++seed;
   EXPECT_LT(seed, 20U);
+}
+
+TEST(PlantedConnectorBugs, ReclaimsByAgeBreaksGuarantee5) {
+  int found = 0;
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    const std::string violation = run_reclaim_history(seed, PlantedBug::kReclaimsByAge).violation;
+    found += violation.ends_with("could reclaim its quota") ? 1 : 0;
+  }
+  EXPECT_GE(found, 4);
 }
 
 TEST(PlantedConnectorBugs, NoHeldNodesBreaksGuarantee8) {
