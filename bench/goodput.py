@@ -25,14 +25,8 @@ profiles: [{name: patient, preemption: {maxPatience: 2h}}]
 
 
 def cluster_with(program: str, queues: int) -> list[Json]:
-    text = run(program, "generate", "cluster", "--racks", 48, "--queues", queues)
+    text = run(program, "generate", "cluster", "--racks", 48, "--queues", queues, "--preemption")
     objects: list[Json] = [json.loads(line) for line in text.splitlines()]
-    for each in objects:
-        if each["kind"] == "ClusterQueue":
-            each["spec"]["preemption"] = {
-                "withinClusterQueue": "LowerPriority",
-                "reclaimWithinCohort": "Any",
-            }
     head = {"apiVersion": "kueue.x-k8s.io/v1beta2", "kind": "WorkloadPriorityClass"}
     return objects + [{**head, "metadata": {"name": f"p{p}"}, "value": p} for p in range(3)]
 
@@ -74,19 +68,21 @@ def simulate(program: str, queues: int, source: str, window: int) -> list[Json]:
 
 
 def row(ours: list[Json], baseline: list[Json]) -> str:
-    def large_wait(report: Json) -> float:
-        return float(report["totalWaitSeconds"]["bySize"][2]["p95"] or 0) + 900
+    def wait(reports: list[Json], size: int) -> float:
+        return geometric_mean(
+            float(each["totalWaitSeconds"]["bySize"][size]["p95"] or 0) + 900 for each in reports
+        )
 
     shares = [
         mean(100 * each["gpuHours"][part] / sum(each["gpuHours"].values()) for each in ours)
         for part in ("useful", "lostToPreemption", "lostToFailures")
     ]
-    large = geometric_mean(map(large_wait, ours)) / geometric_mean(map(large_wait, baseline))
+    large, middle = (wait(ours, size) / wait(baseline, size) for size in (2, 1))
     high = mean(each["totalWaitSeconds"]["byPriority"][0]["p95"] for each in ours) / 60
     pairs = zip(ours, baseline, strict=True)
     gain = with_interval([100 * (a["usefulShare"] - b["usefulShare"]) for a, b in pairs])
     cells = [gain if ours is not baseline else "", *(f"{each:.1f}" for each in shares)]
-    return " | ".join([*cells, f"{large:.2f}", f"{high:.0f} min"])
+    return " | ".join([*cells, f"{large:.2f}", f"{middle:.2f}", f"{high:.0f} min"])
 
 
 def main() -> None:
@@ -96,7 +92,8 @@ def main() -> None:
     parser.add_argument("--windows", type=int, default=10, help="the windows of each source")
     given = parser.parse_args()
     print(
-        "| Queues | Profile | Gain | Useful | Preempted | Failures | Large gangs | Top priority |"
+        "| Queues | Profile | Gain | Useful | Preempted | Failures | Large gangs | Mid-size gangs "
+        "| Top priority |"
     )
     with ThreadPoolExecutor(cpu_count()) as pool:
         for queues in (1, 3):

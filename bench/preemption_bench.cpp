@@ -35,7 +35,19 @@ void fill(Contest& contest, const ContestSpec& spec) {
   contest.run(std::move(inputs));
 }
 
-/// After each timing the preemptor ends, and new gangs take the places of its victims.
+/// The preemptor ends, and new gangs take the places of its victims.
+std::vector<core::Input> undoing(const core::CycleRecord& record) {
+  std::vector<core::Input> inputs{core::Finish{record.submitted().front().gang}};
+  for (const core::RefusedWorkload& refused : record.refused) {
+    for (std::size_t i = 0; refused.preemption && i < refused.preemption->victims.size(); ++i) {
+      const core::Admitted& held = refused.preemption->victims[i].held;
+      inputs.emplace_back(core::Finish{held.gang});
+      inputs.emplace_back(core::Submit{held.workload, core::kNoGang, true});
+    }
+  }
+  return inputs;
+}
+
 void run_preemption(benchmark::State& state, const ContestSpec& spec) {
   core::EngineOptions options;
   options.profile.victims = spec.victims;
@@ -54,19 +66,68 @@ void run_preemption(benchmark::State& state, const ContestSpec& spec) {
     const auto preemptor = contest->gang(spec.pods, spec.displaces ? 0 : 1);
     preemptor->status.lost_node = spec.displaces;
     if (spec.needs_rack) preemptor->gang.pod_sets[0].topology = {Symbol("rack"), {}, {}, {}};
-    std::vector<core::Input> arrival{core::Submit{preemptor}}, repair;
+    std::vector<core::Input> arrival{core::Submit{preemptor}};
     std::vector<std::shared_ptr<const core::CycleRecord>> records;
     timings.time([&] { records = contest->run(std::move(arrival)); });
-    repair.emplace_back(core::Finish{records.front()->submitted().front().gang});
-    for (const core::RefusedWorkload& refused : records.front()->refused) {
-      for (std::size_t i = 0; refused.preemption && i < refused.preemption->victims.size(); ++i) {
-        const core::Admitted& held = refused.preemption->victims[i].held;
-        repair.emplace_back(core::Finish{held.gang});
-        repair.emplace_back(core::Submit{held.workload, core::kNoGang, true});
-      }
-    }
+    std::vector<core::Input> repair = undoing(*records.front());
     if (spec.displaces && repair.size() == 1) state.SkipWithError("the gang displaces nobody");
     contest->run(std::move(repair));
+  }
+  timings.report();
+}
+
+struct ReclaimSpec {
+  const char* name = "";
+  std::uint32_t teams = 3;  // These borrow the quota of the owner in equal parts.
+  config::Victims victims = config::default_profile().victims;
+  bool succeeds = true;
+};
+constexpr std::uint32_t kReclaimRacks = 2000, kTrays = 18;
+constexpr std::int64_t kOwnedSlices = 12, kSlicePods = 16;
+
+/// The first queue is the owner.
+core::Inventory lent_quota(const ReclaimSpec& spec) {
+  core::Inventory inventory = contested_inventory(kReclaimRacks * kTrays, 0, 1 + spec.teams);
+  const std::int64_t borrowed = (4 * kOwnedSlices * kTrays + spec.teams - 1) / spec.teams;
+  for (std::uint32_t q = 0; q <= spec.teams; ++q) {
+    core::ClusterQueueRecord& queue = inventory.cluster_queues[q];
+    queue.preemption.within_cohort = core::PreemptionPolicy::Whom::kAny;
+    const std::int64_t racks = (kReclaimRacks + spec.teams - q) / spec.teams;
+    queue.groups[0].flavors[0].resources[0].nominal =
+        q == 0 ? borrowed * spec.teams : 4 * racks * kTrays - borrowed;
+  }
+  return inventory;
+}
+
+/// Each rack has seven gangs of one team, and the youngest of a team lie in many racks.
+void fill(Contest& contest, const ReclaimSpec& spec) {
+  std::vector<core::Input> inputs{core::Advance{std::int64_t{1} << 50}};
+  for (std::uint32_t first = 0; first < kReclaimRacks * kTrays;) {
+    const std::size_t queue = 1 + first / kTrays % spec.teams;
+    for (const std::uint32_t pods : {4U, 4U, 4U, 2U, 2U, 1U, 1U}) {
+      inputs.push_back(contest.running(contest.gang(pods, 0, queue), first,
+                                       std::int64_t{first} * 7919 % 10'007 << 32));
+      first += pods;
+    }
+  }
+  contest.run(std::move(inputs));
+}
+
+void run_reclaim(benchmark::State& state, const ReclaimSpec& spec) {
+  core::EngineOptions options;
+  options.profile.victims = spec.victims;
+  Contest contest(lent_quota(spec), options);
+  fill(contest, spec);
+  Timings timings(state);
+  for (auto _ : state) {
+    const auto owner = contest.gang(kOwnedSlices * kSlicePods, 0);
+    owner->gang.pod_sets[0].topology = {{}, {}, {}, {{Symbol("rack"), kSlicePods}}};
+    std::vector<core::Input> arrival{core::Submit{owner}};
+    std::vector<std::shared_ptr<const core::CycleRecord>> records;
+    timings.time([&] { records = contest.run(std::move(arrival)); });
+    std::vector<core::Input> repair = undoing(*records.front());
+    if ((repair.size() > 1) != spec.succeeds) state.SkipWithError("the search has another result");
+    contest.run(std::move(repair));
   }
   timings.report();
 }
@@ -123,6 +184,13 @@ void add_preemption_rows() {
         ContestSpec{.name = "nobody", .lower = 0}, ContestSpec{.name = "in vain", .lower = 5}}) {
     add_row("BM_Preemption", spec.nodes, spec.name, spec.pods > 2000 ? 10 : 100,
             [=](benchmark::State& state) { run_preemption(state, spec); });
+  }
+  for (const ReclaimSpec& spec :
+       {ReclaimSpec{"reclaim, in order", 3, config::Victims::kKueue, false},
+        ReclaimSpec{.name = "reclaim, by racks"},
+        ReclaimSpec{.name = "reclaim, in vain", .teams = 40, .succeeds = false}}) {
+    add_row("BM_Preemption", kReclaimRacks * kTrays, spec.name, 50,
+            [=](benchmark::State& state) { run_reclaim(state, spec); });
   }
   for (ContestSpec spec : {in_rack("rack, 1 thread", 100'000, 1), ContestSpec{.name = "200 pods"},
                            ContestSpec{.name = "2,000 pods", .pods = 2000}}) {

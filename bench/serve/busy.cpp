@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "bench/serve/busy.h"
 
-#include <ctime>
 #include <future>
 #include <thread>
 
@@ -58,8 +57,6 @@ std::string node_update(int number, int nodes) {
   if (number % 4 == 0) text.insert(1, R"("spec":{"unschedulable":true},)");
   return number % 4 == 2 ? replaced(text, R"("labels":{)", R"("labels":{"checked":"yes",)") : text;
 }
-
-double processor_seconds() { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC; }
 
 class BusyCluster {
  public:

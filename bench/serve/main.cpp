@@ -16,6 +16,7 @@
 
 #include "bench/serve/busy.h"
 #include "bench/serve/changes.h"
+#include "bench/serve/cohort.h"
 #include "bench/serve/rig.h"
 #include "server/api/item_table.h"
 #include "server/scheduler/replay.h"
@@ -357,6 +358,7 @@ constexpr Row kRows[] = {
     {"backlog", [](const Place& place) { explanations_in_backlog(place, kNodes); }},
     {"busy", [](const Place& place) { report_busy_cluster(place.folder, kNodes); }},
     {"busy-tenth", [](const Place& place) { report_busy_cluster(place.folder, kNodes / 10); }},
+    {"cohort", [](const Place& place) { report_cohort(place.folder); }},
     {"days", [](const Place& place) { months(place, 100'000); }},
     {"months", [](const Place& place) { months(place, 1'000'000); }}};
 
@@ -368,7 +370,7 @@ int main(int argc, char** argv) {
   if (argc < 3) {
     std::fputs(
         "usage: serve_bench TESSERA FOLDER [throughput replay latency http recovery large-nodes "
-        "changes joins backlog busy busy-tenth days months]\n",
+        "changes joins backlog busy busy-tenth cohort days months]\n",
         stderr);
     return 2;
   }

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <random>
@@ -103,6 +104,8 @@ Writes writes_of(const std::string& text, api::Write::Verb verb) {
 
 double seconds_now() { return static_cast<double>(steady_nanoseconds()) / 1e9; }
 
+double processor_seconds() { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC; }
+
 double quantile(std::vector<double> values, double share) {
   std::sort(values.begin(), values.end());
   return values[static_cast<std::size_t>(share * static_cast<double>(values.size() - 1))];
@@ -124,7 +127,7 @@ void report(const std::string& what, double value, const std::string& unit, doub
   std::fflush(stdout);
 }
 
-InProcess::InProcess(const std::string& folder) {
+InProcess::InProcess(const std::string& folder, const std::string& profile) {
   server::ServiceOptions options{"bench"};
   options.failpoint = [this](std::string_view point) {
     const std::lock_guard lock(mutex_);
@@ -135,7 +138,7 @@ InProcess::InProcess(const std::string& folder) {
   config::ServerSettings settings;
   settings.retain_journal = 60 * config::kNanosPerSecond;  // a long run would fill the disk
   auto started = server::Service::start(server::Journal::open(folder).value(),
-                                        server::Setup::of(config::built_in_settings(), "default"),
+                                        server::Setup::of(config::built_in_settings(), profile),
                                         settings, options);
   if (!started) give_up(started.error().text());
   service_ = *std::move(started);

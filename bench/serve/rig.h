@@ -34,6 +34,8 @@ Writes writes_of(const std::string& text, api::Write::Verb verb = api::Write::Ve
 
 [[noreturn]] void give_up(const std::string& why);
 double seconds_now();
+/// Of all threads of this process.
+double processor_seconds();
 double quantile(std::vector<double> values, double share);
 /// Bytes of a process; 0: of this one.
 double resident(pid_t pid = 0);
@@ -44,7 +46,7 @@ void report(const std::string& what, double value, const std::string& unit, doub
 class InProcess {
  public:
   /// Recovers from what the folder holds.
-  explicit InProcess(const std::string& folder);
+  explicit InProcess(const std::string& folder, const std::string& profile = "default");
 
   /// Waits while more than `window` requests are open.
   void send(Writes writes, int window = 0, std::function<void()> done = {});

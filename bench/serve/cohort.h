@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+// The row `cohort`: what an event costs while 40 queues share a full cluster and have a backlog.
+#pragma once
+
+#include <string>
+
+namespace tessera::bench {
+
+void report_cohort(const std::string& folder);
+
+}  // namespace tessera::bench
