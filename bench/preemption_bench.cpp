@@ -119,7 +119,9 @@ void run_reclaim(benchmark::State& state, const ReclaimSpec& spec) {
   Contest contest(lent_quota(spec), options);
   fill(contest, spec);
   Timings timings(state);
+  std::int64_t now = std::int64_t{1} << 50;
   for (auto _ : state) {
+    contest.run({core::Advance{++now}});  // At the same time, the last search would be reused.
     const auto owner = contest.gang(kOwnedSlices * kSlicePods, 0);
     owner->gang.pod_sets[0].topology = {{}, {}, {}, {{Symbol("rack"), kSlicePods}}};
     std::vector<core::Input> arrival{core::Submit{owner}};

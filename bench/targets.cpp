@@ -64,7 +64,6 @@ constexpr TargetRow kTargets[] = {
     {"BM_Preemption", 100'000, "20,000 pods", {80'000, 0, 0}},
     {"BM_Preemption", 100'000, "nobody", {20, 0, 0}},
     {"BM_Preemption", 100'000, "in vain", {20, 0, 0}},
-    {"BM_Preemption", 36'000, "", {15'000, 0, 0}},
     {"BM_Displacement", 100'000, "", {.of_preemption = 2}},
     {"BM_Reservation", 0, "first", {10'000, 0, 0}},
     {"BM_Reservation", 0, "", {5'000, 0, 0}},

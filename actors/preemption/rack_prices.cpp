@@ -50,6 +50,23 @@ topology::DomainId RackPrices::forget(std::uint32_t leaf) {
   return domain;
 }
 
+/// Frees the room of the stake, or takes it if `sign` is -1. If it counts, it returns how many more
+/// pods fit then.
+template <bool Counts>
+std::int64_t RackPrices::release(const Stakes::Stake& stake, topology::DomainRange leaves,
+                                 std::int64_t sign) {
+  const Held& held = *pool_.candidates[stake.member]->held;
+  std::int64_t more = 0;
+  for (const Held::Pods& part : stake.pods) {
+    const std::uint32_t leaf = view_.leaf_of(part.cell);
+    if (leaf < leaves.begin || leaf >= leaves.end) continue;
+    if constexpr (Counts) more -= room_.pods_that_fit(leaf, unit_);
+    room_.release(leaf, *held.requests[part.pod_set], sign * part.pods);
+    if constexpr (Counts) more += room_.pods_that_fit(leaf, unit_);
+  }
+  return more;
+}
+
 /// Leaves the room as it was.
 bool RackPrices::find_victims(topology::DomainId domain) {
   const topology::DomainRange leaves = leaves_below(view_.tree(), domain);
@@ -60,37 +77,22 @@ bool RackPrices::find_victims(topology::DomainId domain) {
   for (const Stakes::Stake& each : stakes_.in(domain)) {
     if (pods >= unit_.pods) break;
     if (!pool_.is_available[each.member]) continue;
-    pods += release(each, leaves, 1);
+    pods += release<true>(each, leaves, 1);
     gone_.push_back(&each);
   }
   const bool fits = pods >= unit_.pods;
   for (std::size_t i = gone_.size(); fits && i-- > 0;) {
-    const std::int64_t with_it = pods + release(*gone_[i], leaves, -1);
+    const std::int64_t with_it = pods + release<true>(*gone_[i], leaves, -1);
     if (with_it < unit_.pods) {
-      release(*gone_[i], leaves, 1);
+      release<false>(*gone_[i], leaves, 1);
       continue;
     }
     pods = with_it;
     gone_[i] = nullptr;
   }
   std::erase(gone_, nullptr);
-  for (const Stakes::Stake* each : gone_) release(*each, leaves, -1);
+  for (const Stakes::Stake* each : gone_) release<false>(*each, leaves, -1);
   return fits;
-}
-
-/// Frees the room of the stake, or takes it if `sign` is -1. Returns how many more pods fit then.
-std::int64_t RackPrices::release(const Stakes::Stake& stake, topology::DomainRange leaves,
-                                 std::int64_t sign) {
-  const Held& held = *pool_.candidates[stake.member]->held;
-  std::int64_t more = 0;
-  for (const Held::Pods& part : stake.pods) {
-    const std::uint32_t leaf = view_.leaf_of(part.cell);
-    if (leaf < leaves.begin || leaf >= leaves.end) continue;
-    more -= room_.pods_that_fit(leaf, unit_);
-    room_.release(leaf, *held.requests[part.pod_set], sign * part.pods);
-    more += room_.pods_that_fit(leaf, unit_);
-  }
-  return more;
 }
 
 }  // namespace tessera::core

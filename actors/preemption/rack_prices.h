@@ -48,6 +48,7 @@ class RackPrices {
 
  private:
   bool find_victims(topology::DomainId domain);
+  template <bool Counts>
   std::int64_t release(const Stakes::Stake& stake, topology::DomainRange leaves, std::int64_t sign);
 
   const RoomUnit& unit_;

@@ -6,10 +6,11 @@ namespace tessera::core {
 /// A queue's own borrowing limit cannot bind it within its nominal quota, and the limits of the
 /// cohorts above it are the same for its siblings.
 SharedSearches::Key::Key(const Demand& demand, const Ledger& ledger, PreemptionPolicy::Whom policy,
-                         std::vector<topology::CellId> closed_cells)
+                         std::vector<topology::CellId> closed_cells, bool has_held_nodes)
     : cohort(ledger.parent(demand.queue).value()),
       whom(policy),
-      priority(demand.workload->priority),
+      priority(policy != PreemptionPolicy::Whom::kAny || has_held_nodes ? demand.workload->priority
+                                                                        : 0),
       created(policy == PreemptionPolicy::Whom::kLowerOrNewerEqualPriority
                   ? demand.workload->created
                   : 0),

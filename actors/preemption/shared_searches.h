@@ -17,9 +17,10 @@ class SharedSearches {
  public:
   /// Everything besides the state of the cluster on which such a search depends.
   struct Key {
-    /// The demand has a shape, and fits the nominal quota of a queue in a cohort.
+    /// The demand has a shape, and fits the nominal quota of a queue in a cohort. With
+    /// `has_held_nodes`, open slots hold free nodes that only higher priorities may take.
     Key(const Demand& demand, const Ledger& ledger, PreemptionPolicy::Whom policy,
-        std::vector<topology::CellId> closed_cells);
+        std::vector<topology::CellId> closed_cells, bool has_held_nodes);
 
     QuotaNode cohort;
     PreemptionPolicy::Whom whom;

@@ -56,6 +56,13 @@ bool arrived_before(const Entry* a, const Entry* b) {
   return version(a) != version(b) ? version(a) < version(b) : a->key < b->key;
 }
 
+/// Returns true if the object is a Workload, or a job whose status may say that its pods run.
+bool may_show_pods(const ObjectPtr& object) {
+  if (!object || object->kind->part != ApiKind::Part::kMember || object->kind->is_pod())
+    return false;
+  return object->kind == &workload_kind() || object->sizes()[2] > 0;
+}
+
 }  // namespace
 
 ObjectPtr ObjectStore::find(const std::string& key) const {
@@ -81,6 +88,8 @@ ObjectStore::Entry& ObjectStore::store(const std::string& key, ObjectPtr object)
   if (entry.object && !object && --by_namespace_[entry.object->namespace_name] == 0)
     by_namespace_.erase(entry.object->namespace_name);
   if (entry.is_pod) pod_count_ = pod_count_ + (object ? 1 : 0) - (entry.object ? 1 : 0);
+  jobs_with_status_ =
+      jobs_with_status_ + (may_show_pods(object) ? 1 : 0) - (may_show_pods(entry.object) ? 1 : 0);
   entry.object = std::move(object);
   return entry;
 }
@@ -259,6 +268,7 @@ void ObjectStore::mark(Stale stale) {
 
 /// The status of a job shows that it runs only while no pod at all is known.
 void ObjectStore::mark_active_jobs() {
+  if (jobs_with_status_ == 0) return;
   for (const GangPtr& gang : gangs_.unadmitted()) {
     const ObjectPtr source = find(gang->source);
     if (gang->stored || (source && source->sizes()[2] > 0)) mark(gang->source);

@@ -149,6 +149,7 @@ class ObjectStore {
   HashMap<std::string_view, std::unique_ptr<Entry>> entries_ =
       dense_map<decltype(entries_)>();  // by Entry::key
   std::size_t bytes_ = 0, pod_count_ = 0, growth_in_turn_ = 0, replicas_in_turn_ = 0;
+  std::size_t jobs_with_status_ = 0;  // Workloads count too.
   HashMap<std::string, std::size_t> by_namespace_;
   /// By the hash of its name: a gang that waits may depend on such a priority class.
   std::bitset<1U << 16U> asked_classes_;

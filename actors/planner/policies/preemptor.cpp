@@ -356,10 +356,14 @@ std::optional<Preemption> Preemptor::search_shared(const PlanQueue& queue, const
                               });
   const bool has_own = has_own_candidates(context_, *demand.workload, queue);
   if (has_own && !takes_own_last) return std::nullopt;
+  const auto& promises = state_in(context_).promises;
+  const bool has_held_nodes = std::any_of(promises.begin(), promises.end(), [](const auto& each) {
+    return each.second.promise->holds_free_nodes();
+  });
   const PreemptionPolicy policy{.within_cohort = queue.preemption.within_cohort};
   const auto rules = [&](const Contest& contest) { return kueue_rules(contest, policy); };
   const VictimChoice& choice = context_.shared_searches->find(
-      {demand, books().ledger(), policy.within_cohort, closed_.value()},
+      {demand, books().ledger(), policy.within_cohort, closed_.value(), has_held_nodes},
       [&] { return choose_among(demand, rules, may_shrink(), {}, nullptr); });
   const bool needs_no_own = !choice.found.victims.empty() && choice.end == SearchEnd::kPlain;
   if (concerns_budgets(choice.found) || (has_own && !needs_no_own)) return std::nullopt;

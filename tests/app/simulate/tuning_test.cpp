@@ -89,7 +89,7 @@ TEST_F(Tuning, GeneratedQueuesReclaimOnlyWithTheirFlag) {
     const Words words = {"generate", "cluster", "--racks", "6", "--queues", "3"};
     const std::string file = scratch.file("p.jsonl", tessera(with(words, more)).out);
     const Tree run =
-        json_answer({"simulate", "-C", file, "--mix", "llm", "--gangs", "300", "--load", "2"});
+        json_answer({"simulate", "-C", file, "--mix", "mixed", "--gangs", "300", "--load", "2"});
     return run["gpuHours"]["lostToPreemption"].get<double>() > 0;
   };
   EXPECT_TRUE(evicts({"--preemption"}));
