@@ -57,7 +57,11 @@ void NewAdmissions::note(GangId gang, const Workload& workload, const Preemption
     if (!each.already) victims.insert(each.held.workload->key());
   }
   for (const Withdrawal& each : preemption.withdrawals) {
-    if (has_evicted_for(each.gang)) overtaken_[gang].insert(each.gang);
+    if (const auto served = preemptors_.find(each.gang); served != preemptors_.end()) {
+      // It takes the room of those victims, so they count as its own.
+      victims.insert(served->second.victims.begin(), served->second.victims.end());
+      overtaken_[gang].insert(each.gang);
+    }
     if (auto earlier = overtaken_.extract(each.gang)) overtaken_[gang].merge(earlier.mapped());
   }
 }
