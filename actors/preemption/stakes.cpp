@@ -3,6 +3,8 @@
 
 #include <numeric>
 
+#include "topology/prefetch.h"
+
 namespace tessera::core {
 
 /// They are grouped by domain with a counting sort, since there may be 100,000.
@@ -13,6 +15,13 @@ Stakes::Stakes(const Candidates& pool, const solver::FlavorView& view, int level
   all.reserve(pool.size());
   std::vector<std::size_t> last(domains_.size(), SIZE_MAX);
   for (std::size_t member = 0; member < pool.size(); ++member) {
+    // The candidates are sorted by age, so what they hold is scattered in memory.
+    constexpr std::size_t kAhead = 8;
+    if (member + 2 * kAhead < pool.size()) {
+      topology::prefetch(pool[member + 2 * kAhead]->held);
+      topology::prefetch(pool[member + kAhead]->held->pods.data());
+      topology::prefetch(pool[member + kAhead]->held->requests.data());
+    }
     for (const Held::Pods& part : pool[member]->held->pods) {
       const std::uint32_t leaf = view.leaf_of(part.cell);
       if (leaf == UINT32_MAX) continue;
