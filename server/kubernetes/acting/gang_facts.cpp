@@ -101,6 +101,14 @@ bool lacks_pods_to_grow(const Mirror& mirror, const core::WorkloadState& gang,
   return pods <= gang.admission->pods() || lacks_pods(mirror, gang, facts);
 }
 
+/// Returns true if the gang waits for quota that its queue has lent, and may take back.
+bool could_reclaim(const Mirror& mirror, const core::WorkloadState& gang) {
+  if (gang.reason != core::Reason::kQuotaParent) return false;
+  const core::PlanQueue* queue = mirror.queues().find(gang.cluster_queue);
+  return queue != nullptr &&
+         queue->preemption.within_cohort != core::PreemptionPolicy::Whom::kNever;
+}
+
 }  // namespace
 
 PodPlaces::PodPlaces(const core::WorkloadState& gang) : workload_(gang.workload) {
@@ -129,7 +137,8 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
 bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang) {
   if (gang.reason == core::Reason::kGated) return gang.workload->held_by_template;
   if (ingest::control_of(*gang.workload).may_lack_gate) return false;
-  if (gang.reason != core::Reason::kTopologyFit) return gang.reason == core::Reason::kTaint;
+  if (gang.reason != core::Reason::kTopologyFit && !could_reclaim(mirror, gang))
+    return gang.reason == core::Reason::kTaint;
   for (const solver::PodSet& pods : gang.workload->gang.pod_sets) {
     for (const topology::Amount& each : pods.request) {
       const topology::Taint* taint = mirror.nodes().taint_with_key(each.resource);
