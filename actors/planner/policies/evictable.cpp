@@ -120,9 +120,13 @@ std::string vain_reclaim_text(const PlanContext& context, const Workload& gang,
   const std::string start = "the borrowers that it may evict would not free enough ";
   const std::vector<RoomNeed> needs = room_needs(gang, queue, context);
   if (needs.empty()) return start + "room";
-  const RoomNeed& need = needs.front();
-  if (need.slice > 1 || need.level == need.rack_level) return start + "whole racks";
-  return start + (need.level ? "room in one required domain" : "room on its nodes");
+  const auto needs_racks = [](const RoomNeed& each) {
+    return each.slice > 1 || each.level == each.rack_level;
+  };
+  if (std::any_of(needs.begin(), needs.end(), needs_racks)) return start + "whole racks";
+  const bool needs_domain = std::any_of(
+      needs.begin(), needs.end(), [](const RoomNeed& each) { return each.level.has_value(); });
+  return start + (needs_domain ? "room in one required domain" : "room on its nodes");
 }
 
 }  // namespace tessera::core

@@ -45,6 +45,31 @@ TEST_F(Reclaims, ASliceThatLosesItsRackGetsAnotherFromScatteredBorrowers) {
   EXPECT_EQ(running_of(borrowers), 4U);
 }
 
+TEST_F(Reclaims, ASuspendedJobGetsItsQuotaBackIfOnlyItsPodsTolerateTheNodes) {
+  taint_gpu_nodes();
+  add_queue("a", 16, true);
+  add_queue("b", 0, true);
+  serve();
+  start_job({.name = "borrower", .pods = 2, .queue = "b"});
+  ASSERT_THAT(running("borrower"), SizeIs(2));
+  start_job({"owner", 4, Way::kSuspend});
+  EXPECT_THAT(running("owner"), SizeIs(4));
+}
+
+TEST_F(Reclaims, TheGangSaysThatRacksAreLackingWhicheverFlavorComesFirst) {
+  add_rack("s", 4);
+  add_queue("a", 16, true);
+  add_queue("b", 16, true);
+  add_cpu_flavor();
+  serve();
+  for (const char* name : {"one", "two", "three"})
+    start_job({.name = name, .pods = 2, .queue = "b"});
+  workloads.finish_job("two");
+  start_job({.name = "wide", .pods = 4, .queue = "b", .slice = 2});
+  start_job({"owner", 4});
+  EXPECT_THAT(says("owner"), testing::EndsWith("would not free enough whole racks"));
+}
+
 TEST_F(Reclaims, AVictimWithdrawsABorrowerThatHasOnlyWaitedForItsRoom) {
   add_rack("s", 3);
   for (const char* queue : {"a", "b"}) add_queue(queue, 16, true);
