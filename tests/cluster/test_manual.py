@@ -93,6 +93,12 @@ class Files(ManualCase):
         self.assertIn("TRAINING", table)
         self.assertIn("<canvas", self.text("long-jobs.html"))
 
+    def test_a_cohort_that_reclaims_is_simulated(self):
+        self.manual("tessera generate cluster --racks 480", {"480": "30"})
+        self.assertEqual(self.text("cohort.jsonl").count("reclaimWithinCohort"), 30)
+        report = self.manual("tessera simulate -C cohort.jsonl", {"2000": "200"})
+        self.assertIn("200 gangs", report)
+
     def test_generated_input_is_simulated_and_tuned(self):
         self.manual("tessera generate cluster --racks 48 >", {"48": "8"})
         self.assertEqual(self.text("cluster.jsonl").count('"Node"'), 8 * 18)
