@@ -59,7 +59,7 @@ tessera_tests(ingest LINK tessera_test_support
   ingest/workloads+ingest/drafts+ingest/kinds+ingest/kinds/declared+ingest/groups
   ingest/devices+ingest/link+ingest/slurm+ingest/tables+ingest/load output/text+output/json+output/views)
 tessera_tests(actors LINK tessera_test_support tessera_simulate
-  FOLDERS actors/capacity+actors/quota+actors/queues+actors/gangs+actors/cache
+  FOLDERS actors/capacity+actors/quota+actors/queues+actors/gangs+actors/cache+actors/slots
   actors/flavors+actors/planner+actors/planner/policies+actors/cycle+actors/preemption+actors/timeline actors/explain+actors/engine)
 tessera_tests(runtime FOLDERS actors/runtime LINK tessera_engine_test_support)
 tessera_tests(server FOLDERS server/scheduler server/journal+server/objects+server/service+server/views+server/http+server/kubernetes

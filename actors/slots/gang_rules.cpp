@@ -3,6 +3,9 @@
 
 #include <set>
 
+#include "actors/capacity/cluster.h"
+#include "topology/nodes/locks.h"
+
 namespace tessera::core {
 namespace {
 
@@ -48,6 +51,29 @@ std::vector<SharedDomain> shared_domains(const solver::Gang& gang, std::size_t p
     if (g == 0) break;
   }
   return all;
+}
+
+bool has_foreign_taint(const GangView& view, const Slot& slot, const topology::NodeRecord& node) {
+  topology::NodeFilter tolerant{slot.wanted->filter.tolerations, {}, {}, {}};
+  for (const auto& each : view.workload->gang.pod_sets[slot.pod_set].filter.tolerations) {
+    if (!each.seconds) tolerant.tolerations.push_back(each);
+  }
+  return topology::test_node(node, tolerant, view.flavors[slot.pod_set].tolerations).cause !=
+         topology::FilterCause::kNone;
+}
+
+bool is_broken_for(const GangView& view, const Slot& slot, const topology::NodeRecord& node) {
+  const std::vector<std::string>& suspects = view.facts->suspect_nodes;
+  const bool rejects_pods =
+      std::count(suspects.begin(), suspects.end(), node.name.view()) > 0 ||
+      std::count(view.rejecting_hosts.begin(), view.rejecting_hosts.end(), slot.host) > 0;
+  const bool has_shrunk = exceeds(topology::without_locks(slot.charged->request), node.allocatable);
+  return !is_healthy(node) || rejects_pods || has_shrunk || has_foreign_taint(view, slot, node);
+}
+
+/// A slot without a charge is that of a rank that had finished.
+bool has_larger_pod(const Slot& slot) {
+  return !slot.charged->request.empty() && exceeds(slot.wanted->request, slot.charged->request);
 }
 
 }  // namespace
@@ -96,13 +122,29 @@ bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
   return met[0];
 }
 
+OpenCause why_open(const GangView& view, const Slot& open_slot) {
+  const topology::NodeRecord* node = view.node_of(open_slot.host);
+  if (node == nullptr || node->unschedulable || drain_taint(*node) != nullptr)
+    return OpenCause::kGoneNode;
+  if (is_broken_for(view, open_slot, *node)) return OpenCause::kBrokenNode;
+  const topology::FilterVerdict verdict = topology::test_node(
+      *node, open_slot.wanted->filter, view.flavors[open_slot.pod_set].tolerations);
+  const bool wants_other_nodes =
+      !open_slot.charged->request.empty() && verdict.cause != topology::FilterCause::kNone;
+  return wants_other_nodes || has_larger_pod(open_slot) ? OpenCause::kChangedPod
+                                                        : OpenCause::kNoRoom;
+}
+
+bool has_changed_pod(const GangView& view, const Slot& slot) {
+  return slot.wanted && (has_larger_pod(slot) || why_open(view, slot) == OpenCause::kChangedPod);
+}
+
 void note_lost_nodes(const GangView& view, std::span<const Slot> slots, GangCondition& condition) {
   for (const Slot& slot : slots) {
     if (!slot.wanted) continue;
-    const topology::NodeRecord* node = view.node_of(slot.host);
-    if (node == nullptr || node->unschedulable || drain_taint(*node) != nullptr)
-      condition.lost_for_good = true;
-    if (node == nullptr || !node->usable() || !node->taints.empty()) condition.lost_node = true;
+    const OpenCause cause = why_open(view, slot);
+    if (cause == OpenCause::kGoneNode) condition.lost_for_good = true;
+    if (cause >= OpenCause::kBrokenNode) condition.lost_node = true;
   }
 }
 

@@ -23,6 +23,18 @@ bool has_broken_group(const solver::Gang& gang, const GangFacts& facts,
 bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
                             std::vector<bool>& dropped);
 
+/// Why a slot is open. If several causes hold, the last of them counts.
+enum class OpenCause : std::uint8_t {
+  kNoRoom,      // Its pod could use the node, but not the room there.
+  kChangedPod,  // Its pod asks for more than the slot has, or for other nodes.
+  kBrokenNode,
+  kGoneNode,  // The node is deleted, cordoned or drained, so it is not expected back.
+};
+/// A taint breaks a node only if neither the pod nor its template tolerates it.
+OpenCause why_open(const GangView& view, const Slot& open_slot);
+/// Returns true if the slot is open and its pod has changed. A larger pod counts on any node.
+bool has_changed_pod(const GangView& view, const Slot& slot);
+
 /// Fills in what the table of deadlines asks about the nodes of the open slots.
 void note_lost_nodes(const GangView& view, std::span<const Slot> slots, GangCondition& condition);
 

@@ -48,8 +48,9 @@ bool is_restarting(const Job* job, const SlotTracker& slots, const core::GangCon
   const std::vector<core::Slot>& held = slots.result().slots;
   const bool takes_turns = job != nullptr && job->completions.in_turns;
   return !gang.runs && !gang.may_run && !held.empty() && !takes_turns &&
-         std::none_of(held.begin(), held.end(),
-                      [&](const core::Slot& each) { return has_changed_pod(each, slots.view()); });
+         std::none_of(held.begin(), held.end(), [&](const core::Slot& each) {
+           return core::has_changed_pod(slots.view(), each);
+         });
 }
 
 /// Counts by pod set the pods that have a slot, and those that are still terminating.
@@ -140,22 +141,6 @@ bool is_ready_without_open_slots(const core::WorkloadState& gang, const SlotTrac
 }
 
 }  // namespace
-
-bool has_larger_pod(const core::Slot& slot) {
-  return !slot.charged->request.empty() &&
-         core::exceeds(slot.wanted->request, slot.charged->request);
-}
-
-bool has_changed_pod(const core::Slot& slot, const core::GangView& view) {
-  if (!slot.wanted || slot.charged->request.empty()) return false;
-  if (has_larger_pod(slot)) return true;
-  const topology::NodeRecord* node = view.node_of(slot.host);
-  if (node == nullptr) return false;
-  const std::vector<topology::Toleration> any_taint{
-      {{}, topology::TolerationOperator::kExists, {}, {}, {}}};
-  return topology::test_node(*node, slot.wanted->filter, any_taint).cause !=
-         topology::FilterCause::kNone;
-}
 
 std::vector<bool> slots_to_free(const Mirror& mirror, const SlotTracker& slots) {
   const core::SlotReview& review = slots.result();

@@ -24,10 +24,6 @@ struct Census {
   bool any_runs() const { return running > 0 || has_former_members; }
 };
 
-/// A slot without a charge is that of a rank that had finished.
-bool has_larger_pod(const core::Slot& slot);
-/// Returns true if the slot is open because its pod asks for more, or for other nodes.
-bool has_changed_pod(const core::Slot& slot, const core::GangView& view);
 /// Returns true if the node of a released pod can still take it.
 bool can_reach_its_node(const Mirror& mirror, const Pod& pod);
 Census count_pods(const SlotTracker& slots, const NodeRoom& nodes);

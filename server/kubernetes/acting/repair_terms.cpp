@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/repair_terms.h"
 
-#include "actors/capacity/cluster.h"
 #include "actors/slots/gang_rules.h"
 #include "ingest/kinds/registry.h"
-#include "topology/nodes/locks.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -32,31 +30,12 @@ core::RepairTerms::Stage stage_of_preemption(const SlotTracker& slots, const Cen
   return pods.seated == pods.slots || creates_rest_later ? kPreempts : kAwaitsPods;
 }
 
-bool is_on_broken_node(const core::Slot& slot, const core::GangView& view) {
-  const topology::NodeRecord* node = view.node_of(slot.host);
-  if (node == nullptr || !core::is_healthy(*node)) return true;
-  const std::vector<std::string>& suspects = view.facts->suspect_nodes;
-  const bool rejects_pods =
-      std::count(suspects.begin(), suspects.end(), node->name.view()) > 0 ||
-      std::count(view.rejecting_hosts.begin(), view.rejecting_hosts.end(), slot.host) > 0;
-  const topology::NodeFilter tolerations{slot.wanted->filter.tolerations, {}, {}, {}};
-  return rejects_pods ||
-         core::exceeds(topology::without_locks(slot.charged->request), node->allocatable) ||
-         topology::test_node(*node, tolerations, view.flavors[slot.pod_set].tolerations).cause !=
-             topology::FilterCause::kNone;
-}
-
 /// Returns true if a slot is open because its node is broken, and none because its pod has changed.
-bool has_node_failure(const SlotTracker& slots) {
-  bool has_failure = false;
-  for (const core::Slot& slot : slots.result().slots) {
-    if (!slot.wanted) continue;
-    const bool is_broken = is_on_broken_node(slot, slots.view());
-    // The filter of a pod also refuses a broken node that it is to avoid.
-    if (is_broken ? has_larger_pod(slot) : has_changed_pod(slot, slots.view())) return false;
-    has_failure = has_failure || is_broken;
-  }
-  return has_failure;
+bool has_node_failure(const SlotTracker& slots, const core::GangCondition& condition) {
+  const std::vector<core::Slot>& held = slots.result().slots;
+  return condition.lost_node && std::none_of(held.begin(), held.end(), [&](const auto& each) {
+           return core::has_changed_pod(slots.view(), each);
+         });
 }
 
 }  // namespace
@@ -72,7 +51,7 @@ core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
       std::any_of(review.slots.begin(), review.slots.end(),
                   [](const core::Slot& each) { return each.wanted != nullptr; });
   core::RepairTerms terms{.without_failure = (condition.lacks_slots || condition.lacks_members) &&
-                                             !has_node_failure(slots)};
+                                             !has_node_failure(slots, condition)};
   if (!is_damaged || profile.open_slots == config::OpenSlots::kMove) return terms;
   terms.stage = kHolds;
   const std::int64_t since = progress.since(core::Wait::kSlots);

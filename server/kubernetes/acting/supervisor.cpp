@@ -117,14 +117,6 @@ std::int64_t doubled(std::int64_t first, std::int64_t times) {
                                      first, std::int64_t{1} << std::min<std::int64_t>(times, 42)));
 }
 
-bool is_any_broken(const SlotTracker& slots) {
-  return std::any_of(slots.result().slots.begin(), slots.result().slots.end(),
-                     [&](const auto& slot) {
-                       const topology::NodeRecord* node = slots.view().node_of(slot.host);
-                       return node == nullptr || !node->usable();
-                     });
-}
-
 std::uint64_t hash_of(const Members& pods) {
   std::uint64_t sum = 0;
   for (const auto& [name, pod] : pods) sum += core::text_hash(pod->uid);
@@ -472,7 +464,7 @@ Directive Supervisor::ending(const core::WorkloadState& gang, const core::NextSt
     order.requeue_at = count_false_start();
   } else if (next.step == GangStep::kPlaceAnew) {
     order.requeue_at = count_false_start();
-    if (order.requeue_at != INT64_MIN && !is_any_broken(slots_))
+    if (order.requeue_at != INT64_MIN && end.reason != EvictionReason::kNodeFailures)
       unplaced_pods_ = hash_of(mirror_.members(gang.workload->uid));
     for (const core::Slot& slot : slots_.result().slots) {
       if (slot.wanted && slots_.result().opens)

@@ -37,6 +37,21 @@ TEST_F(Slots, APodThatLosesItsSlotLosesItsNomination) {
   EXPECT_EQ(nominated(), "");
 }
 
+struct ChangedPods : Slots, testing::WithParamInterface<bool> {};
+
+TEST_P(ChangedPods, AreNoNodeFailureWhetherOrNotTheNodesHaveAToleratedTaint) {
+  if (GetParam()) taint_gpu_nodes();
+  workloads.inject("picky", [](Json& pod) { pod["spec"]["nodeSelector"]["disk"] = "fast"; });
+  Json job = job_manifest({"picky", 2, Way::kSuspend});
+  job["spec"]["template"]["spec"]["tolerations"][0] = {{"key", kGpu}, {"operator", "Exists"}};
+  server.put("jobs", job);
+  serve();
+  run(5);
+  EXPECT_THAT(events("picky"),
+              AllOf(HasSubstr("its pods cannot use its nodes"), Not(HasSubstr("is lost"))));
+}
+INSTANTIATE_TEST_SUITE_P(Slots, ChangedPods, testing::Bool());
+
 TEST_F(Slots, APodThatNamesTheCordonRunsAndRestartsOnACordonedNode) {
   for (const char* name : {"r-0", "r-1", "r-2", "r-3"})
     server.patch("nodes", name, {{"spec", {{"unschedulable", true}}}});

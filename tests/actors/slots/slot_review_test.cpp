@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+// Each step of a pod has a named case.
+#include "actors/slots/slot_review.h"
+
+#include "tests/actors/slots/slot_fixture.h"
+
+namespace tessera::core {
+namespace {
+
+struct PodSteps : SlotFixture {
+  /// Returns the step of the pod that was added last. A review that changes the slots is repeated.
+  PodStep last_step() {
+    review = review_slots(view);
+    if (review.changed) {
+      view.slots = review.slots;
+      review = review_slots(view);
+    }
+    EXPECT_FALSE(review.changed);
+    return review.steps.back();
+  }
+  bool is_second_slot_open() const { return review.slots.at(1).wanted != nullptr; }
+
+  SlotReview review;
+};
+
+TEST_F(PodSteps, APodThatRunsInItsSlotHasNone) {
+  EXPECT_EQ(last_step(), PodStep::kNone);
+  EXPECT_EQ(review.seated, std::vector<std::int64_t>{1});
+  EXPECT_EQ(review.sound, std::vector<std::int64_t>{2});
+}
+
+TEST_F(PodSteps, AHeldPodHasNoneAndItsSlotIsNotSound) {
+  add_pod(1, State::kWaiting).held = true;
+  EXPECT_EQ(last_step(), PodStep::kNone);
+  EXPECT_EQ(review.sound, std::vector<std::int64_t>{1});
+}
+
+TEST_F(PodSteps, AWaitingPodIsReleasedToTheSlotOfItsRank) {
+  add_pod(1, State::kWaiting);
+  EXPECT_EQ(last_step(), PodStep::kRelease);
+  EXPECT_EQ(review.slot_of.back(), 1U);
+}
+
+TEST_F(PodSteps, AReleaseWithoutAResponseIsRepeated) {
+  add_pod(1, State::kReleasing, "b");
+  EXPECT_EQ(last_step(), PodStep::kRelease);
+}
+
+TEST_F(PodSteps, AReleaseToABrokenNodeIsFenced) {
+  add_pod(1, State::kReleasing, "b");
+  node_b().ready = false;
+  EXPECT_EQ(last_step(), PodStep::kFence);
+}
+
+TEST_F(PodSteps, AReleaseWithoutASlotIsFenced) {
+  add_pod(1, State::kReleasing, "b");
+  view.slots.pop_back();
+  EXPECT_EQ(last_step(), PodStep::kFence);
+}
+
+TEST_F(PodSteps, APodWhoseSlotIsShedIsStopped) {
+  add_pod(1, State::kReleased, "b");
+  view.slots.pop_back();
+  view.sheds = true;
+  EXPECT_EQ(last_step(), PodStep::kStop);
+  EXPECT_EQ(review.steps.front(), PodStep::kNone);
+}
+
+TEST_F(PodSteps, APodAwaitsTheRoomOfTerminatingPods) {
+  add_pod(1, State::kWaiting);
+  room = NodeSpace::kLater;
+  EXPECT_EQ(last_step(), PodStep::kAwaitRoom);
+  EXPECT_FALSE(is_second_slot_open());
+}
+
+TEST_F(PodSteps, APodAwaitsItsPredecessor) {
+  add_pod(1, State::kTerminating, "b");
+  add_pod(1, State::kWaiting);
+  EXPECT_EQ(last_step(), PodStep::kAwaitPredecessor);
+}
+
+TEST_F(PodSteps, APodAwaitsAHostIfItsNodeIsFull) {
+  add_pod(1, State::kWaiting);
+  room = NodeSpace::kNever;
+  EXPECT_EQ(last_step(), PodStep::kAwaitHost);
+  EXPECT_TRUE(is_second_slot_open());
+}
+
+TEST_F(PodSteps, APodAwaitsAHostIfItsNodeIsBroken) {
+  add_pod(1, State::kWaiting);
+  node_b().ready = false;
+  EXPECT_EQ(last_step(), PodStep::kAwaitHost);
+  EXPECT_EQ(review.awaited_by_pods, (decltype(review.awaited_by_pods){{0, 1}}));
+}
+
+TEST_F(PodSteps, AFurtherRankAwaitsASlot) {
+  workload.gang.pod_sets[0].count = 3;
+  add_pod(2, State::kWaiting);
+  EXPECT_EQ(last_step(), PodStep::kAwaitSlot);
+}
+
+}  // namespace
+}  // namespace tessera::core
