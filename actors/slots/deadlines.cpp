@@ -2,6 +2,7 @@
 #include "actors/slots/deadlines.h"
 
 #include <algorithm>
+#include <span>
 
 #include "model/gang_facts.h"
 
@@ -46,17 +47,39 @@ bool is_hopeless(const GangCondition& gang, const WaitLimits& limits) {
          (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure));
 }
 
-/// The first row that is due decides.
+auto withdrawal_table(const WithdrawalCondition& gang) {
+  using enum EvictionReason;
+  using enum GangStep;
+  using Detail = AdmissionEnd::Detail;
+  return std::to_array<DeadlineRow>({
+      at_once(gang.was_suspended, kEvict, {kWithdrawn, "its job was suspended"}),
+      at_once(gang.was_resumed_without_gate, kGiveBack,
+              {kWithdrawn, "its job was resumed without Tessera's gate"}),
+      at_once(gang.has_other_scheduler, kHandOver, {kWithdrawn, "another scheduler has its pods"}),
+      at_once(gang.is_denied, kGiveBack, {kWithdrawn, "it cannot start", Detail::kDenial}),
+      at_once(gang.was_scaled_from_zero, kEvict,
+              {kWithdrawn, "it was scaled up from zero, so it is queued again"}),
+      at_once(gang.has_lost_room, kBackOff, kLostRoom),
+  });
+}
+
+auto stop_table(const StopCondition& gang, std::int64_t timeout) {
+  using enum GangStep;
+  const std::int64_t to_suspend = gang.can_suspend ? timeout : 0;
+  return std::to_array<DeadlineRow>({
+      {!gang.stop_is_needed, kCancel, Wait::kStop},
+      {gang.may_delete_pods, kDeletePods, Wait::kStop, timeout},
+      {gang.stop_is_blocked && !gang.stop_is_requested, kCancel, Wait::kStop, to_suspend + timeout},
+      {true, kUseEvictionApi, Wait::kStop, to_suspend},
+  });
+}
+
 auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
                     const GangProgress& progress) {
   using enum EvictionReason;
   using enum GangStep;
-  using Detail = AdmissionEnd::Detail;
 
-  const auto begun = [&](AdmissionEnd end) {
-    return at_once(gang.evicted_for == end.reason, kStop, end);
-  };
-  const std::int64_t timeout = limits.bind_timeout, to_suspend = gang.can_suspend ? timeout : 0;
+  const std::int64_t timeout = limits.bind_timeout;
   const bool starts_over = gang.can_suspend && (!progress.ran || gang.recall_fails_job);
   const bool is_stranded = !gang.runs && !gang.may_run && !gang.restarts && gang.tried_moving;
   const bool has_pods_to_keep = gang.keeps_pods && !gang.restarts;
@@ -68,25 +91,6 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
   const bool awaits_first_pods = !gang.runs && (!gang.restarts || gang.may_be_scaled_away);
   const bool stops_group = gang.has_broken_group && max_wait > 0;
   return std::to_array<DeadlineRow>({
-      begun({kPreempted, "evicted for another gang"}),
-      begun({kDeactivated, "the gang is not active"}),
-      begun({kPodsReadyTimeout, "its pods were not ready in time"}),
-      begun({kClusterQueueStopped, "its queue is drained"}),
-      begun({kLocalQueueStopped, "its queue is drained"}),
-      begun(kLostNode),
-      begun({gang.evicted_for.value_or(kWithdrawn), "its admission cannot be carried out"}),
-      at_once(gang.was_suspended, kEvict, {kWithdrawn, "its job was suspended"}),
-      at_once(gang.was_resumed_without_gate, kGiveBack,
-              {kWithdrawn, "its job was resumed without Tessera's gate"}),
-      at_once(gang.has_other_scheduler, kHandOver, {kWithdrawn, "another scheduler has its pods"}),
-      at_once(gang.is_denied, kGiveBack, {kWithdrawn, "it cannot start", Detail::kDenial}),
-      at_once(gang.was_scaled_from_zero, kEvict,
-              {kWithdrawn, "it was scaled up from zero, so it is queued again"}),
-      at_once(gang.has_lost_room, kBackOff, kLostRoom),
-      {!gang.stop_is_needed, kCancel, Wait::kStop},
-      {gang.may_delete_pods, kDeletePods, Wait::kStop, timeout},
-      {gang.stop_is_blocked && !gang.stop_is_requested, kCancel, Wait::kStop, to_suspend + timeout},
-      {true, kUseEvictionApi, Wait::kStop, to_suspend},
       {is_stranded && gang.lost_node, kPlaceAnew, Wait::kSlots, 0, kLostNode},
       {is_stranded, kPlaceAnew, Wait::kSlots, 0, kUselessNodes},
       {may_evict && is_hopeless(gang, limits), kEvict, Wait::kSlots, kMoment, kLostNode},
@@ -105,10 +109,11 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
   });
 }
 
-NextStep first_due(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
+/// The first row that is due decides.
+NextStep first_due(std::span<const DeadlineRow> table, std::int64_t now,
                    const GangProgress& progress) {
   NextStep next;
-  for (const DeadlineRow& row : deadline_table(gang, limits, progress)) {
+  for (const DeadlineRow& row : table) {
     if (!row.applies || (row.wait && progress.since(*row.wait) == 0)) continue;
     const std::int64_t since = row.wait ? progress.since(*row.wait) : now;
     if (now - since >= row.limit)
@@ -132,10 +137,8 @@ void add_up_restarts(const GangCondition& gang, std::int64_t limit, std::int64_t
     progress.whole_since = now;
 }
 
-}  // namespace
-
-NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
-                   GangProgress& progress) {
+void follow_waits(const GangCondition& gang, bool stops, const WaitLimits& limits, std::int64_t now,
+                  GangProgress& progress) {
   const auto follow = [&](Wait wait, bool holds) {
     std::int64_t& since = progress.since(wait);
     since = !holds ? 0 : since == 0 ? now : std::min(since, now);
@@ -144,14 +147,45 @@ NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int
   follow(Wait::kBinding, gang.has_unbound);
   const bool suspects_control_plane = gang.runs && gang.most_nodes_unready && !gang.lost_for_good;
   follow(Wait::kSlots, (gang.lacks_slots || gang.lacks_members) && !suspects_control_plane);
-  follow(Wait::kStop, gang.stops);
+  follow(Wait::kStop, stops);
   add_up_restarts(gang, limits.restart_time, now, progress);
   // The controller may wait for the old pods to end, and those have a deadline of their own.
   follow(Wait::kRestart,
          gang.restarts && (!gang.has_terminating_pods || progress.since(Wait::kRestart) != 0));
-  return first_due(gang, limits, now, progress);
 }
 
-NextStep immediate_step(const GangCondition& gang) { return first_due(gang, {}, 0, {}); }
+}  // namespace
+
+NextStep withdrawal_step(const WithdrawalCondition& gang) {
+  return first_due(withdrawal_table(gang), 0, {});
+}
+
+NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
+                   GangProgress& progress) {
+  follow_waits(gang, false, limits, now, progress);
+  return first_due(deadline_table(gang, limits, progress), now, progress);
+}
+
+NextStep stop_step(const StopCondition& gang, const WaitLimits& limits, std::int64_t now,
+                   GangProgress& progress) {
+  follow_waits({}, gang.stops, limits, now, progress);
+  return first_due(stop_table(gang, limits.bind_timeout), now, progress);
+}
+
+std::string_view eviction_sentence(EvictionReason reason) {
+  using enum EvictionReason;
+  constexpr auto kSentences = std::to_array<AdmissionEnd>({
+      {kPreempted, "evicted for another gang"},
+      {kDeactivated, "the gang is not active"},
+      {kPodsReadyTimeout, "its pods were not ready in time"},
+      {kClusterQueueStopped, "its queue is drained"},
+      {kLocalQueueStopped, "its queue is drained"},
+      kLostNode,
+  });
+  for (const AdmissionEnd& each : kSentences) {
+    if (each.reason == reason) return each.sentence;
+  }
+  return "its admission cannot be carried out";
+}
 
 }  // namespace tessera::core

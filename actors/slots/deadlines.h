@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table of the ways in which an admission ends, and of the states in which a gang holds nodes
-// without working (docs/reference/guarantees.md). GangTable keeps the deadline of waitForPodsReady.
+// Three tables say when an admission is withdrawn at once, how long a gang may hold nodes without
+// working, and how its pods are stopped (docs/reference/guarantees.md). GangTable keeps the
+// deadline of waitForPodsReady.
 //
-// It is pure. Times are nanoseconds since the epoch.
+// They are pure. Times are nanoseconds since the epoch.
 #pragma once
 
 #include <array>
@@ -37,14 +38,17 @@ struct GangProgress {
   friend bool operator==(const GangProgress&, const GangProgress&) = default;
 };
 
-struct GangCondition {
-  /// The scheduler or an earlier leader has begun to evict the gang for this reason.
-  std::optional<EvictionReason> evicted_for = {};
+/// Each of these ends an admission at once.
+struct WithdrawalCondition {
   bool was_suspended = false, was_resumed_without_gate = false;  // Somebody else has done so.
   bool has_other_scheduler = false;
   bool is_denied = false;  // No pod runs, and the API server denies the writes that start it.
   bool was_scaled_from_zero = false;
   bool has_lost_room = false;  // No pod runs, and pods that were to yield have kept a node.
+};
+
+/// What an admitted gang waits for, while none of its pods is being stopped.
+struct GangCondition {
   bool is_past_time_limit = false;
 
   bool runs = false;     // A pod is released, and does not terminate.
@@ -71,8 +75,12 @@ struct GangCondition {
   bool has_unbound = false;  // It has released pods that a controller would create again.
   bool unbound_on_broken_node = false;
   bool can_suspend = false, recall_fails_job = false, has_added_pods = false;
+};
 
-  bool stops = false;  // It is being evicted, or loses some pods, and these still run.
+/// The state of a gang that is being evicted, or loses some pods.
+struct StopCondition {
+  bool stops = false;  // Some of those pods still run.
+  bool can_suspend = false;
   bool stop_is_needed = true, stop_is_blocked = false, stop_is_requested = false;
   bool may_delete_pods = false;  // A budget blocks the return of borrowed quota, and must yield.
 };
@@ -92,7 +100,6 @@ inline WaitLimits wait_limits(const config::Profile& profile, std::int64_t bind_
 
 enum class GangStep : std::uint8_t {
   kGoOn,
-  kStop,      // Its pods are stopped for an eviction that has begun.
   kHandOver,  // It gives its nodes back, and is not queued again.
   kGiveBack,  // It is queued again, and backs off if this keeps happening.
   kDeactivate,
@@ -123,10 +130,15 @@ struct NextStep {
   std::int64_t due = INT64_MAX;          // The answer can change by itself at this time.
 };
 
+NextStep withdrawal_step(const WithdrawalCondition& gang);
 /// Starts and ends the waits of `progress`. The caller restarts a wait by setting it to 0.
 NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
                    GangProgress& progress);
-/// Returns the first row that applies without a wait.
-NextStep immediate_step(const GangCondition& gang);
+/// Starts or ends the wait for the stop, and ends all others.
+NextStep stop_step(const StopCondition& gang, const WaitLimits& limits, std::int64_t now,
+                   GangProgress& progress);
+
+/// Returns what users read about an eviction that the scheduler or an earlier leader has begun.
+std::string_view eviction_sentence(EvictionReason reason);
 
 }  // namespace tessera::core

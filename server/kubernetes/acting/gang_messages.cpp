@@ -68,7 +68,7 @@ std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReas
                                     : "a gang of another namespace",
                                 by.reason);
   }
-  return std::string(core::immediate_step({.evicted_for = reason}).end.value().sentence);
+  return std::string(core::eviction_sentence(reason));
 }
 
 std::string recovery_clause(const core::WorkloadState& gang, std::int64_t protected_gpus) {

@@ -98,7 +98,7 @@ constexpr std::int64_t kLongestPause = 3600 * kSecond;
 /// After a refusal, a budget may come to allow some victims of a preemption but not all of them.
 /// The evictions of the others are then cancelled at their deadline.
 bool would_stop_in_vain(const Leadership& shared, const core::WorkloadState& gang,
-                        const core::GangCondition& condition) {
+                        const core::StopCondition& condition) {
   const bool may_be_cancelled =
       condition.stop_is_blocked && !condition.stop_is_requested && !condition.may_delete_pods;
   return may_be_cancelled && gang.preempted && !shared.can_stop_all_victims(gang);
@@ -302,7 +302,7 @@ Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::str
   const bool holds_nothing = gang.may_start() && !gang.shed && gang.admission->pods() == 0 &&
                              census_.slots == 0 && census_.running == 0 &&
                              !gang.workload->is_made_of_pods();
-  const core::GangCondition condition{
+  const core::WithdrawalCondition condition{
       .was_suspended = job != nullptr && job->suspended && (written.resumed || !job->managed),
       .was_resumed_without_gate =
           !run_.inherited && !written.sent_resume && has_escaped(*gang.workload),
@@ -312,7 +312,7 @@ Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::str
       .was_scaled_from_zero =
           holds_nothing && census_.waiting > 0 &&
           !core::meets_minimum(gang.workload->gang, slots_.facts(), slots_.result().sound)};
-  const core::NextStep next = core::immediate_step(condition);
+  const core::NextStep next = core::withdrawal_step(condition);
   if (!next.end) return {};
   if (condition.is_denied) false_starts_ = std::max(false_starts_, kFreeStarts);
   Directive out = ending(gang, next, denial);
@@ -344,7 +344,7 @@ Directive Supervisor::lost_room(const core::WorkloadState& gang) {
     if (!own.refusal.empty()) why += ": " + own.refusal;
   }
   const core::NextStep next =
-      core::immediate_step({.has_lost_room = !why.empty() && !census_.any_runs()});
+      core::withdrawal_step({.has_lost_room = !why.empty() && !census_.any_runs()});
   Directive out = next.end ? ending(gang, next, why) : Directive();
   out.protect = std::move(nodes);
   return out;
@@ -430,14 +430,22 @@ core::NextStep Supervisor::step_for(const core::GangCondition& condition) {
       shared_.settings.bind_timeout + (census_.awaits_devices ? kTimeForDevices : 0);
   const core::NextStep next = core::next_step(
       condition, core::wait_limits(shared_.profile, bind_timeout), now, run_.progress);
-  // These two states also depend on other gangs and on nodes that the gang does not use.
+  // A damaged gang also depends on other gangs, and on nodes that it does not use.
   const bool is_damaged = condition.lacks_slots || condition.lacks_members;
-  const std::int64_t longest = condition.stops ? kSecond
-                               : is_damaged    ? 10 * kSecond
-                                               : 3600 * kSecond;
-  if (condition.stops || is_damaged || next.due != INT64_MAX)
+  const std::int64_t longest = is_damaged ? 10 * kSecond : 3600 * kSecond;
+  if (is_damaged || next.due != INT64_MAX)
     calls_.wake_at(calls_.now() + std::min(longest, next.due - now));
   return next;
+}
+
+core::GangStep Supervisor::step_for(const core::StopCondition& condition) {
+  const std::int64_t now = shared_.runtime.wall_time();
+  const core::NextStep next =
+      core::stop_step(condition, core::wait_limits(shared_.profile, shared_.settings.bind_timeout),
+                      now, run_.progress);
+  // The stop also depends on other gangs, which do not wake this one.
+  if (condition.stops) calls_.wake_at(calls_.now() + std::min(kSecond, next.due - now));
+  return next.step;
 }
 
 /// Carries out a row of the table that ends the admission.
@@ -524,7 +532,7 @@ Directive Supervisor::evicting(const core::WorkloadState& gang) {
                         reason == EvictionReason::kNodeFailures ||
                         (reason == EvictionReason::kWithdrawn && job == nullptr &&
                          (owner == nullptr || !owner->suspended));
-  core::GangCondition condition{.can_suspend = job != nullptr};
+  core::StopCondition condition{.can_suspend = job != nullptr};
   condition.stop_is_requested =
       gang.deactivated || (!gives_up && reason != EvictionReason::kPreempted);
   if (!gang.deactivated && !writer_.outcome().sent_suspend && (job == nullptr || !job->suspended))
@@ -591,7 +599,7 @@ Directive Supervisor::cancellation(const core::WorkloadState& gang, bool was_blo
 }
 
 VictimStep Supervisor::step_of_victim(const core::WorkloadState& gang,
-                                      const core::GangCondition& condition) {
+                                      const core::StopCondition& condition) {
   const bool is_victim =
       gang.evicting ? gang.eviction == EvictionReason::kPreempted : gang.preempted.has_value();
   const bool may_be_spared = is_victim && condition.stops && condition.stop_is_needed &&
@@ -601,7 +609,7 @@ VictimStep Supervisor::step_of_victim(const core::WorkloadState& gang,
 
 /// The gang keeps the slots of these pods until they are gone or overdue.
 Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
-                           core::GangCondition condition) {
+                           core::StopCondition condition) {
   constexpr std::int64_t kUsualStop = 5 * kSecond;
   const auto running =
       std::count_if(pods.begin(), pods.end(), [](const Pod* pod) { return pod->runs(); });
@@ -618,7 +626,7 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
   condition.may_delete_pods = shared_.settings.reclaim_ignores_budgets &&
                               run_.progress.is_reclaimed && condition.stop_is_blocked &&
                               !writer_.outcome().stop_was_denied;
-  const GangStep step = step_for(condition).step;
+  const GangStep step = step_for(condition);
   if (step == GangStep::kCancel) return cancellation(gang, condition.stop_is_blocked);
   if (gang.stopped) return {.holds = true};
   if (pods.empty()) {

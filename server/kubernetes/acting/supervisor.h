@@ -68,6 +68,7 @@ class Supervisor {
   void note_progress(const core::WorkloadState& gang);
   void mark(core::Wait wait, std::int64_t value);
   core::NextStep step_for(const core::GangCondition& condition);
+  core::GangStep step_for(const core::StopCondition& condition);
   /// Lets the actor wake at that steady time, unless it has passed.
   void set_timer(std::int64_t time);
   std::int64_t end_of_time_limit(const core::WorkloadState& gang) const;
@@ -87,10 +88,10 @@ class Supervisor {
   Directive shedding(const core::WorkloadState& gang);
   std::optional<core::GangOrder> keep_used_slots(const core::WorkloadState& gang,
                                                  const std::vector<const Pod*>& pods);
-  VictimStep step_of_victim(const core::WorkloadState& gang, const core::GangCondition& condition);
+  VictimStep step_of_victim(const core::WorkloadState& gang, const core::StopCondition& condition);
   Directive cancellation(const core::WorkloadState& gang, bool was_blocked);
   Directive stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
-                 core::GangCondition condition);
+                 core::StopCondition condition);
 
   const Leadership& shared_;
   const Mirror& mirror_;
