@@ -171,6 +171,21 @@ void SlotTracker::set_steady_aside() {
   }
 }
 
+/// A pod without a slot is charged only once the scheduler has seen its release. The response to a
+/// fence shows a binding that the watch has not delivered yet.
+std::vector<const Pod*> pods_to_fence(const SlotTracker& slots) {
+  std::vector<const Pod*> pods;
+  for (std::size_t i = 0; i < slots.pods().size(); ++i) {
+    const Pod* pod = slots.pods()[i];
+    if (slots.result().steps[i] == core::PodStep::kFence ||
+        (slots.result().slot_of[i] == core::kNoPosition && !pod->claim.empty()))
+      pods.push_back(pod);
+  }
+  std::copy_if(slots.outsiders().begin(), slots.outsiders().end(), std::back_inserter(pods),
+               [](const Pod* pod) { return !pod->claim.empty(); });
+  return pods;
+}
+
 std::vector<core::Slot> slots_used_by(const std::vector<const Pod*>& pods,
                                       const std::vector<core::Slot>& slots, const PodPlaces& places,
                                       const NodeRoom& nodes) {

@@ -74,4 +74,7 @@ std::vector<core::Slot> slots_used_by(const std::vector<const Pod*>& pods,
                                       const std::vector<core::Slot>& slots, const PodPlaces& places,
                                       const NodeRoom& nodes);
 
+/// Returns the pods whose release must not arrive.
+std::vector<const Pod*> pods_to_fence(const SlotTracker& slots);
+
 }  // namespace tessera::kubernetes

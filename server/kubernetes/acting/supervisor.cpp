@@ -5,6 +5,7 @@
 #include "actors/slots/gang_rules.h"
 #include "server/kubernetes/acting/gang_messages.h"
 #include "server/kubernetes/acting/repair_terms.h"
+#include "server/kubernetes/acting/suspect_nodes.h"
 #include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/reading/admission_record.h"
 
@@ -20,20 +21,6 @@ using What = core::GangOrder::What;
 constexpr int kMostOpenings = 4;
 /// A gang backs off only after this many admissions in a row in which it could not start.
 constexpr int kFreeStarts = 2;
-/// A longer list of nodes to avoid would make the Gang large, and each search slow.
-constexpr std::size_t kMostNodes = 64;
-
-core::GangOrder order_to(What what) {
-  core::GangOrder order;
-  order.what = what;
-  return order;
-}
-
-core::GangOrder report_of(core::GangFacts facts) {
-  core::GangOrder order = order_to(What::kReport);
-  order.facts = std::move(facts);
-  return order;
-}
 
 void forbid_preemption(core::GangFacts& facts) {
   using enum core::RepairTerms::Stage;
@@ -44,77 +31,6 @@ void forbid_preemption(core::GangFacts& facts) {
 bool any_runs(const Members& pods) {
   return std::any_of(pods.begin(), pods.end(),
                      [](const auto& each) { return each.second->runs(); });
-}
-
-std::vector<std::string> nodes_of(const std::vector<const Pod*>& pods) {
-  std::set<std::string> nodes;
-  for (std::size_t i = 0; i < pods.size() && nodes.size() < kMostNodes; ++i)
-    nodes.insert(pods[i]->node);
-  return {nodes.begin(), nodes.end()};
-}
-
-/// The oldest nodes make room for the new ones.
-void add_suspects(const std::vector<std::string>& nodes, core::GangFacts& facts) {
-  std::vector<std::string>& all = facts.suspect_nodes;
-  const auto is_known = [&](const std::string& node) {
-    return std::count(all.begin(), all.end(), node) > 0;
-  };
-  const auto added = std::span(nodes).first(std::min(nodes.size(), kMostNodes));
-  if (std::all_of(added.begin(), added.end(), is_known)) return;
-  for (const std::string& node : added) {
-    std::erase(all, node);
-    all.push_back(node);
-  }
-  while (all.size() > kMostNodes) all.erase(all.begin());
-}
-
-/// A pod that has started may only be waiting for one that has not.
-std::vector<std::string> nodes_of_stuck_pods(const Members& pods) {
-  std::vector<const Pod*> unstarted, unready;
-  for (const auto& [name, pod] : pods) {
-    if (pod->bound && !pod->terminating && !pod->ready)
-      (pod->started ? unready : unstarted).push_back(pod);
-  }
-  return nodes_of(unstarted.empty() ? unready : unstarted);
-}
-
-/// A pod without a slot is charged only once the scheduler has seen its release. The response to a
-/// fence shows a binding that the watch has not delivered yet.
-std::vector<const Pod*> pods_to_fence(const SlotTracker& slots) {
-  std::vector<const Pod*> pods;
-  for (std::size_t i = 0; i < slots.pods().size(); ++i) {
-    const Pod* pod = slots.pods()[i];
-    if (slots.result().steps[i] == core::PodStep::kFence ||
-        (slots.result().slot_of[i] == core::kNoPosition && !pod->claim.empty()))
-      pods.push_back(pod);
-  }
-  std::copy_if(slots.outsiders().begin(), slots.outsiders().end(), std::back_inserter(pods),
-               [](const Pod* pod) { return !pod->claim.empty(); });
-  return pods;
-}
-
-constexpr std::int64_t kLongestPause = 3600 * kSecond;
-
-/// After a refusal, a budget may come to allow some victims of a preemption but not all of them.
-/// The evictions of the others are then cancelled at their deadline.
-bool would_stop_in_vain(const Leadership& shared, const core::WorkloadState& gang,
-                        const core::StopCondition& condition) {
-  const bool may_be_cancelled =
-      condition.stop_is_blocked && !condition.stop_is_requested && !condition.may_delete_pods;
-  return may_be_cancelled && gang.preempted && !shared.can_stop_all_victims(gang);
-}
-
-/// Counts a refusal, and returns how many came before it. They are forgotten once the pause after
-/// the last one has been over for as long as the longest pause.
-std::int64_t count_refusal(int& refusals, std::int64_t pause_ended, std::int64_t now) {
-  if (now - pause_ended > kLongestPause) refusals = 0;
-  return refusals++;
-}
-
-/// Returns `first`, doubled that many times, but at most an hour.
-std::int64_t doubled(std::int64_t first, std::int64_t times) {
-  return std::min(kLongestPause, topology::saturating_mul(
-                                     first, std::int64_t{1} << std::min<std::int64_t>(times, 42)));
 }
 
 std::uint64_t hash_of(const Members& pods) {
@@ -132,6 +48,7 @@ Supervisor::Supervisor(const Leadership& shared, Calls& calls, const WorkloadWri
       calls_(calls),
       writer_(writer),
       slots_(mirror_),
+      stopper_(shared, calls, writer, slots_, run_.progress),
       may_adopt_record_(record != nullptr) {
   if (record == nullptr) return;
   run_.progress = record->progress;
@@ -164,7 +81,7 @@ Directive Supervisor::waiting(const core::WorkloadState& gang, const GangRecord*
     may_adopt_record_ = false;
     return {adoption_of(*record, gang)};
   }
-  run_ = {};
+  end_admission();
   set_timer(preempts_from_);
   if (has_escaped(*gang.workload)) return {.suspends = true};
   Directive adoption = adopt(gang, record);
@@ -226,7 +143,7 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   if (!gang.may_start()) return withdrawal(gang, "");
   const std::int64_t limit_ends = end_of_time_limit(gang);
   for (const std::int64_t time :
-       {run_.avoids_until, run_.next_opening, spared_until_, preempts_from_, limit_ends})
+       {run_.avoids_until, run_.next_opening, stopper_.spared_until(), preempts_from_, limit_ends})
     set_timer(time);
   if (calls_.now() >= run_.avoids_until) run_.avoided.clear();
   const bool is_whole = slots_.review(gang, *gang.admission, run_.began, run_.avoided);
@@ -234,9 +151,8 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   note_progress(gang);
   Directive withdrawn = withdrawal(gang, denial);
   if (withdrawn.order) return withdrawn;
-  if (gang.shed) return shedding(gang);
-  run_.turn = {};
-  run_.stopped_at = 0;
+  if (gang.shed) return stopper_.shedding(gang);
+  stopper_.end_stop();
   if (Directive lost = lost_room(gang); !lost.protect.empty()) return lost;
 
   run_.progress.is_reclaimed = false;
@@ -286,14 +202,8 @@ void Supervisor::note_progress(const core::WorkloadState& gang) {
   run_.began = census_.began;
   run_.progress = progress_after(run_.progress, gang, slots_, census_);
   if (census_.bound > 0) false_starts_ = 0;
-  mark(Wait::kPods, census_.seated);
-  mark(Wait::kBinding, 2 * census_.bound + std::ssize(census_.unbound));
-}
-
-void Supervisor::mark(Wait wait, std::int64_t value) {
-  const auto [known, is_new] = run_.marks.try_emplace(wait, value);
-  if (value > known->second) run_.progress.since(wait) = 0;
-  if (run_.progress.since(wait) == 0) known->second = value;
+  run_.marks.set(Wait::kPods, census_.seated, run_.progress);
+  run_.marks.set(Wait::kBinding, 2 * census_.bound + std::ssize(census_.unbound), run_.progress);
 }
 
 Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::string& denial) {
@@ -394,7 +304,7 @@ core::GangFacts Supervisor::admitted_facts(const core::WorkloadState& gang,
                                            const core::GangCondition& condition) const {
   const std::vector<core::PodStep>& steps = slots_.result().steps;
   core::GangFacts facts = slots_.facts();
-  if (calls_.now() < spared_until_) facts.protection = core::Protection::kFull;
+  if (calls_.now() < stopper_.spared_until()) facts.protection = core::Protection::kFull;
   add_suspects(run_.rejecting_nodes, facts);
   facts.lost_slots = std::max<std::int64_t>(0, run_.progress.former_size - census_.slots);
   facts.repair = repair_terms(slots_, census_, condition, run_.progress, shared_.profile,
@@ -436,16 +346,6 @@ core::NextStep Supervisor::step_for(const core::GangCondition& condition) {
   if (is_damaged || next.due != INT64_MAX)
     calls_.wake_at(calls_.now() + std::min(longest, next.due - now));
   return next;
-}
-
-core::GangStep Supervisor::step_for(const core::StopCondition& condition) {
-  const std::int64_t now = shared_.runtime.wall_time();
-  const core::NextStep next =
-      core::stop_step(condition, core::wait_limits(shared_.profile, shared_.settings.bind_timeout),
-                      now, run_.progress);
-  // The stop also depends on other gangs, which do not wake this one.
-  if (condition.stops) calls_.wake_at(calls_.now() + std::min(kSecond, next.due - now));
-  return next.step;
 }
 
 /// Carries out a row of the table that ends the admission.
@@ -512,161 +412,14 @@ std::int64_t Supervisor::end_of_time_limit(const core::WorkloadState& gang) cons
   return limit == 0 ? INT64_MAX : calls_.now() + (gang.since + limit - shared_.runtime.wall_time());
 }
 
-Directive Supervisor::shedding(const core::WorkloadState& gang) {
-  std::vector<const Pod*> pods;
-  for (std::size_t i = 0; i < slots_.pods().size(); ++i) {
-    if (slots_.result().steps[i] == core::PodStep::kStop) pods.push_back(slots_.pods()[i]);
-  }
-  std::vector<const Pod*> fence = pods_to_fence(slots_);
-  if (!fence.empty()) return {.holds = true, .fence = std::move(fence)};
-  return stop(gang, std::move(pods),
-              {.stop_is_needed = !gang.preempted || shared_.is_awaited(gang)});
-}
-
 Directive Supervisor::evicting(const core::WorkloadState& gang) {
-  const Job* job = suspendable_job(mirror_, *gang.workload);
-  const EvictionReason reason = gang.eviction.value_or(EvictionReason::kWithdrawn);
-  const Job* owner = mirror_.job(*gang.workload);
-  const bool gives_up = reason == EvictionReason::kPodsReadyTimeout ||
-                        reason == EvictionReason::kBindTimeout ||
-                        reason == EvictionReason::kNodeFailures ||
-                        (reason == EvictionReason::kWithdrawn && job == nullptr &&
-                         (owner == nullptr || !owner->suspended));
-  core::StopCondition condition{.can_suspend = job != nullptr};
-  condition.stop_is_requested =
-      gang.deactivated || (!gives_up && reason != EvictionReason::kPreempted);
-  if (!gang.deactivated && !writer_.outcome().sent_suspend && (job == nullptr || !job->suspended))
-    condition.stop_is_needed = reason == EvictionReason::kPreempted
-                                   ? shared_.is_awaited(gang)
-                                   : reason != EvictionReason::kDeactivated;
-  std::vector<const Pod*> pods;
-  for (const auto& [name, pod] : mirror_.members(gang.workload->uid)) {
-    if (pod->released() && !pod->overdue) pods.push_back(pod);
-    if (!gives_up || gang.deactivated || !pod->runs() || pod->bound || !pod->controller.empty())
-      continue;
-    condition.stop_is_needed = false;  // Nothing would create this pod again.
-    spared_until_ = calls_.now() + shared_.settings.bind_timeout;
-  }
-  // A preemptor must not count on a gang whose pods cannot be stopped.
-  core::GangOrder report = order_to(What::kReport);
-  core::Protection& protection = report.facts.emplace(gang.facts).protection;
-  if (condition.stop_is_requested && !writer_.outcome().stop_refusal.empty()) {
-    // The full protection comes first, because it ends the promises that already count on the gang.
-    const bool yields_to_reclaim = shared_.settings.reclaim_ignores_budgets &&
-                                   !writer_.outcome().stop_was_denied &&
-                                   protection != core::Protection::kNone;
-    protection = yields_to_reclaim ? core::Protection::kUnlessReclaimed : core::Protection::kFull;
-  }
-  if (std::none_of(pods.begin(), pods.end(), [](const Pod* pod) { return pod->runs(); }))
-    protection = core::Protection::kNone;
-  if (reason == EvictionReason::kPodsReadyTimeout && run_.progress.since(Wait::kStop) == 0)
-    add_suspects(nodes_of_stuck_pods(mirror_.members(gang.workload->uid)), *report.facts);
-  return report.facts != gang.facts ? Directive{std::move(report)}
-                                    : stop(gang, std::move(pods), condition);
-}
-
-/// Returns nothing if the gang already holds exactly the slots that these pods use.
-std::optional<core::GangOrder> Supervisor::keep_used_slots(const core::WorkloadState& gang,
-                                                           const std::vector<const Pod*>& pods) {
-  const auto used_among = [&](const std::vector<core::Slot>& slots) {
-    return slots_used_by(pods, slots, PodPlaces(gang), mirror_.nodes());
-  };
-  std::vector<core::Slot> used = used_among(core::slots_of(*gang.admission)), adopted;
-  if (used.size() < pods.size()) adopted = used_among(slots_.with_adopted(gang, *gang.admission));
-  const bool adopts = adopted.size() > used.size();
-  if (!adopts && std::ssize(used) == gang.admission->pods()) return std::nullopt;
-  const auto held = std::make_shared<core::Admission>(
-      core::with_slots(*gang.admission, std::move(adopts ? adopted : used)));
-  complete_admission(mirror_, gang, *held);
-  core::GangOrder order = order_to(What::kRevise);
-  order.admission = held;
-  return order;
-}
-
-Directive Supervisor::cancellation(const core::WorkloadState& gang, bool was_blocked) {
-  core::GangOrder order = order_to(What::kCancel);
-  order.facts.emplace(gang.facts).budgets = budgets_of(mirror_, gang);
-  // The scheduler may choose the gang again at once.
-  run_.turn = {};
-  if (!was_blocked) run_.progress.since(Wait::kStop) = 0;
-  if (was_blocked) {
-    spared_until_ =
-        calls_.now() + doubled(4 * shared_.settings.bind_timeout,
-                               count_refusal(blocked_evictions_, spared_until_, calls_.now()));
-    order.facts->protection = core::Protection::kFull;
-  }
-  return {std::move(order)};
-}
-
-VictimStep Supervisor::step_of_victim(const core::WorkloadState& gang,
-                                      const core::StopCondition& condition) {
-  const bool is_victim =
-      gang.evicting ? gang.eviction == EvictionReason::kPreempted : gang.preempted.has_value();
-  const bool may_be_spared = is_victim && condition.stops && condition.stop_is_needed &&
-                             !condition.stop_is_requested && run_.progress.since(Wait::kStop) == 0;
-  return may_be_spared ? run_.turn.next(shared_, gang) : VictimStep::kStop;
-}
-
-/// The gang keeps the slots of these pods until they are gone or overdue.
-Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
-                           core::StopCondition condition) {
-  constexpr std::int64_t kUsualStop = 5 * kSecond;
-  const auto running =
-      std::count_if(pods.begin(), pods.end(), [](const Pod* pod) { return pod->runs(); });
-  condition.stops = running > 0;
-  const VictimStep turn = step_of_victim(gang, condition);
-  if (turn == VictimStep::kWait) {
-    set_timer(calls_.now() + VictimTurn::kPause);
-    return {.holds = true};
-  }
-  if (turn == VictimStep::kCancel) condition.stop_is_needed = false;
-  condition.stop_is_blocked = !writer_.outcome().stop_refusal.empty();
-  if (!condition.stop_is_blocked) mark(Wait::kStop, -running);
-  if (gang.preempted) run_.progress.is_reclaimed = core::reclaims_quota(gang.preempted->reason);
-  condition.may_delete_pods = shared_.settings.reclaim_ignores_budgets &&
-                              run_.progress.is_reclaimed && condition.stop_is_blocked &&
-                              !writer_.outcome().stop_was_denied;
-  const GangStep step = step_for(condition);
-  if (step == GangStep::kCancel) return cancellation(gang, condition.stop_is_blocked);
-  if (gang.stopped) return {.holds = true};
-  if (pods.empty()) {
-    Directive out{.order = order_to(What::kStopped), .holds = true};
-    // The gang is queued at once, and must not preempt for pods that have finished or are missing.
-    if (gang.evicting) {
-      const core::GangFacts waiting = waiting_facts(gang);
-      out.order->facts.emplace(gang.facts).finished = waiting.finished;
-      out.order->facts->never_preempts = waiting.never_preempts;
-    } else if (gang.workload->is_made_of_pods()) {
-      out.order->facts.emplace(gang.facts).awaits_pods = true;  // Nothing may create them again.
-    } else if (slots_.facts().finished != gang.facts.finished) {
-      // Until the next report, it still asks for the slots that it has just lost.
-      out.order->facts.emplace(gang.facts).never_preempts = true;
-    }
-    return out;
-  }
-  // The empty slots are kept while the eviction may still be cancelled.
-  const bool is_final = running == 0 || condition.stop_is_requested;
-  if (!is_final || run_.stopped_at == 0) run_.stopped_at = is_final ? calls_.now() : 0;
-  if (is_final) set_timer(run_.stopped_at + kUsualStop);
-  if (is_final && !gang.shed && calls_.now() >= run_.stopped_at + kUsualStop) {
-    // By now the budgets themselves show the evictions.
-    if (running == 0 && !gang.facts.budgets.empty()) {
-      core::GangOrder report = report_of(gang.facts);
-      report.facts->budgets.clear();
-      return {std::move(report)};
-    }
-    std::optional<core::GangOrder> order = keep_used_slots(gang, pods);
-    if (order) {
-      run_.stopped_at = calls_.now();
-      return {std::move(order)};
-    }
-  }
-  if (step == GangStep::kDeletePods) return {.holds = true, .remove = std::move(pods)};
-  const bool awaits_budgets = would_stop_in_vain(shared_, gang, condition);
-  if (awaits_budgets) set_timer(calls_.now() + kSecond);  // The other victims do not wake it.
-  if (step != GangStep::kUseEvictionApi || awaits_budgets) pods.clear();
-  return {
-      .holds = true, .suspends = running > 0 && condition.can_suspend, .evict = std::move(pods)};
+  Directive out = stopper_.evicting(gang);
+  if (!out.order || out.order->what != What::kStopped) return out;
+  // The gang is queued at once, and must not preempt for pods that have finished or are missing.
+  const core::GangFacts waiting = waiting_facts(gang);
+  out.order->facts.emplace(gang.facts).finished = waiting.finished;
+  out.order->facts->never_preempts = waiting.never_preempts;
+  return out;
 }
 
 }  // namespace tessera::kubernetes

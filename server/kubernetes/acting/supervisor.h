@@ -4,21 +4,9 @@
 #pragma once
 
 #include "server/kubernetes/acting/census.h"
-#include "server/kubernetes/acting/victim_turn.h"
-#include "server/kubernetes/acting/workload_writer.h"
+#include "server/kubernetes/acting/pod_stopper.h"
 
 namespace tessera::kubernetes {
-
-struct Directive {
-  /// The order is sent once the Gang is up to date if `holds` is set, and otherwise at once.
-  std::optional<core::GangOrder> order = {};
-  std::string why = {};  // It explains an eviction or a deactivation.
-  bool holds = false;    // The admission is right as it is, and is to be recorded.
-  bool releases = false, suspends = false, deactivates = false;
-  std::vector<const Pod*> evict = {}, fence = {};
-  std::vector<const Pod*> remove = {};    // These are deleted despite their disruption budget.
-  std::vector<std::string> protect = {};  // The pods on these nodes no longer count as yielding.
-};
 
 class Supervisor {
  public:
@@ -31,10 +19,13 @@ class Supervisor {
   const core::GangProgress& progress() const { return run_.progress; }
   bool began() const { return run_.began; }
   /// Returns true if the stop of the pods that it loses can no longer be refused.
-  bool has_stopped() const { return run_.stopped_at != 0; }
+  bool has_stopped() const { return stopper_.has_stopped(); }
   void note_pod(const Pod& pod);
   /// The admission that it has looked after has ended.
-  void end_admission() { run_ = {}; }
+  void end_admission() {
+    run_ = {};
+    stopper_.end_stop();
+  }
 
   Directive waiting(const core::WorkloadState& gang, const GangRecord* record);
   /// `denial` is why its Gang, its job or its pods cannot be written. `recorded` is true once the
@@ -54,11 +45,10 @@ class Supervisor {
     core::GangProgress progress;
     bool began = false, inherited = false;
     int openings = 0;  // This many revisions in a row have opened slots.
-    std::int64_t next_opening = 0, stopped_at = 0, avoids_until = 0;
+    std::int64_t next_opening = 0, avoids_until = 0;
     std::vector<std::string> avoided;
     std::vector<std::string> rejecting_nodes;  // The scheduler does not know of these yet.
-    std::map<core::Wait, std::int64_t> marks;  // A wait starts again when its mark rises.
-    VictimTurn turn;
+    WaitMarks marks;
   };
 
   Directive adopt(const core::WorkloadState& gang, const GangRecord* record);
@@ -66,9 +56,7 @@ class Supervisor {
   core::GangFacts waiting_facts(const core::WorkloadState& gang) const;
 
   void note_progress(const core::WorkloadState& gang);
-  void mark(core::Wait wait, std::int64_t value);
   core::NextStep step_for(const core::GangCondition& condition);
-  core::GangStep step_for(const core::StopCondition& condition);
   /// Lets the actor wake at that steady time, unless it has passed.
   void set_timer(std::int64_t time);
   std::int64_t end_of_time_limit(const core::WorkloadState& gang) const;
@@ -85,28 +73,19 @@ class Supervisor {
   Directive go_on(const core::WorkloadState& gang, const core::NextStep& next,
                   const core::GangCondition& condition);
 
-  Directive shedding(const core::WorkloadState& gang);
-  std::optional<core::GangOrder> keep_used_slots(const core::WorkloadState& gang,
-                                                 const std::vector<const Pod*>& pods);
-  VictimStep step_of_victim(const core::WorkloadState& gang, const core::StopCondition& condition);
-  Directive cancellation(const core::WorkloadState& gang, bool was_blocked);
-  Directive stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
-                 core::StopCondition condition);
-
   const Leadership& shared_;
   const Mirror& mirror_;
   Calls& calls_;
   const WorkloadWriter& writer_;
   SlotTracker slots_;
   Run run_;
+  PodStopper stopper_;
   Census census_;
   bool may_adopt_record_;
-  int false_starts_ = 0, blocked_evictions_ = 0, refused_preemptions_ = 0;
+  int false_starts_ = 0, refused_preemptions_ = 0;
   std::int64_t preempts_from_ = 0;
   /// This identifies the pods that have repeatedly been unable to use their nodes.
   std::optional<std::uint64_t> unplaced_pods_;
-  /// Until then it is no victim, because its last eviction was blocked.
-  std::int64_t spared_until_ = 0;
 };
 
 }  // namespace tessera::kubernetes
