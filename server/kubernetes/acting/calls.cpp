@@ -57,7 +57,7 @@ void Calls::send(const std::string& purpose, Call call) {
 void Calls::hear(const std::string& purpose, std::uint64_t serial, const Call& call,
                  Answer& answer) {
   Reflector* reflector = call.resource == nullptr ? nullptr : sources_.find(*call.resource);
-  if (reflector != nullptr && answer.ok()) reflector->take_answer(std::move(answer.body));
+  if (reflector != nullptr && answer.ok()) reflector->take_answer(answer.body);
   if (call.answered) call.answered(answer);
   const bool stale =
       answer.ok() ? call.reads_back : answer.code == 404 || answer.code == 409 || answer.rejected();

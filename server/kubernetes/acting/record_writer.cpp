@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/record_writer.h"
 
+#include <algorithm>
+
 #include "server/service/log.h"
 
 namespace tessera::kubernetes {
@@ -43,8 +45,8 @@ void RecordWriter::follow_later_attempt() {
 bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& status, Lane lane) {
   if (calls_.is_under_way(kRecordPurpose) && lane != Lane::kUrgent) return false;
   follow_later_attempt();
-  const std::string rest =
-      status_text(gang, status, term_, schema_, mirror_.profile().protected_gpus, provisioning_);
+  const std::string rest = status_text(gang, status, term_, missing_fields_,
+                                       mirror_.profile().protected_gpus, provisioning_);
   const GangRecord* old = current();
   if (old != nullptr && !calls_.is_under_way(kRecordPurpose)) {
     const auto wanted = std::tie(old->version, status.admission, rest);
@@ -61,20 +63,19 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
   const std::string text = with_admission(status, rest);
   Request request = write_record(*gang.workload, all, old, is_active(*gang.workload), text);
   request.lane = lane;
-  const auto answered = [this, text, admits = status.admission != nullptr,
-                         restarts = status.has_restarts(), lost_node = gang.lost_node,
-                         attempt = provisioning_.number > 0](const Answer& answer) {
+  const auto answered = [this, text, rest,
+                         admits = status.admission != nullptr](const Answer& answer) {
     if (admits && (answer.rejected() || answer.code == 403)) {
       refusal_ = "its Gang cannot be written: " + answer.message;
       ++refusals_;
     }
     if (!answer.ok()) return;
     if (admits) forget_refusal();
-    note_schema(restarts, lost_node, attempt);
     // A schema that drops a field must not cause a busy loop.
     if (current() != nullptr && current()->status == text) {
       rewrites_ = {};
     } else {
+      note_schema(rest, answer.body);
       next_write_ = calls_.now() + rewrites_.next(calls_.runtime());
     }
   };
@@ -82,24 +83,14 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
   return false;
 }
 
-void RecordWriter::note_schema(bool sent_restarts, bool sent_lost_node, bool sent_attempt) {
-  const GangRecord* stored = current();
-  if (stored == nullptr || stored->phase == RecordPhase::kFinished || stored->term != term_) return;
-  const auto warn = [](const std::string& lack) {
+void RecordWriter::note_schema(const std::string& sent_status, const std::string& stored_gang) {
+  for (std::string field : dropped_fields(sent_status, stored_gang)) {
+    if (!missing_fields_.insert(field).second) continue;
+    std::replace(field.begin(), field.end(), '/', '.');
     server::write_log(server::LogLevel::kWarning,
-                      "the installed definition of Gang lacks " + lack +
+                      "the installed definition of Gang lacks status" + field +
                           ": run `tessera update-crd`, and restart Tessera");
-  };
-  if (stored->ready.empty() && std::exchange(schema_.has_ready, false))
-    warn("status.ready, so the column READY is missing");
-  if (sent_restarts && stored->has_admission && !stored->has_restarts &&
-      std::exchange(schema_.has_restarts, false))
-    warn("status.restarts, so a failover renews the time for restarts");
-  if (sent_lost_node && !stored->lost_node && std::exchange(schema_.has_recovery, false))
-    warn("status.lostNode and status.recovering, so a failover ends the recovery of a gang");
-  if (sent_attempt && stored->provisioning.number == 0 &&
-      std::exchange(schema_.has_provisioning, false))
-    warn("status.provisioning, so no nodes are requested");
+  }
 }
 
 void RecordWriter::deactivate(const core::Workload& workload) {

@@ -15,7 +15,7 @@ class RecordWriter {
   RecordWriter(Name name, Leadership& shared, Calls& calls, Confirmation& confirmation)
       : name_(std::move(name)),
         term_(shared.term),
-        schema_(shared.schema),
+        missing_fields_(shared.missing_fields),
         inactive_records_(shared.inactive_records),
         mirror_(shared.mirror),
         calls_(calls),
@@ -49,11 +49,11 @@ class RecordWriter {
   bool may_write();
   void follow_later_attempt();
   /// Finds out from the Gang that was just written which fields its definition lacks.
-  void note_schema(bool sent_restarts, bool sent_lost_node, bool sent_attempt);
+  void note_schema(const std::string& sent_status, const std::string& stored_gang);
 
   const Name name_;
   const std::int64_t term_;
-  GangSchema& schema_;
+  MissingFields& missing_fields_;
   const std::vector<Name>& inactive_records_;
   const Mirror& mirror_;
   Calls& calls_;

@@ -132,7 +132,7 @@ Provisioner::Step Provisioner::without_nodes(const core::WorkloadState& gang,
                                              const std::string& check) {
   const GangRecord* record = record_.current();
   if (record == nullptr) return {"its quota is reserved"};
-  if (!shared_.schema.has_provisioning) {
+  if (shared_.missing_fields.contains("/provisioning")) {
     return {
         "no nodes are requested, because the installed definition of Gang lacks "
         "status.provisioning: run `tessera update-crd`, and restart Tessera"};

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <nlohmann/json.hpp>
 #include <set>
 
@@ -129,7 +130,6 @@ GangRecord record_of(Value object) {
   out.ready = status["ready"].text();
   read_progress(status["requeueState"]["progress"], out);
   read_restarts(status["restarts"], out.progress);
-  out.has_restarts = status["restarts"].size() > 0;
   out.provisioning = attempt_in(status["provisioning"]);
   out.lost_node = status["lostNode"].text() == "true";
   for (Value node = status["requeueState"]["suspectNodes"].first(); node; node = node.next())
@@ -154,8 +154,8 @@ Name record_name(const std::string& namespace_name, const core::Origin& origin) 
 }
 
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term, GangSchema schema, std::int64_t protected_gpus,
-                        const ProvisioningAttempt& provisioning) {
+                        std::int64_t term, const MissingFields& missing,
+                        std::int64_t protected_gpus, const ProvisioningAttempt& provisioning) {
   constexpr std::size_t kLongestMessage = 4096;
   Json out{{"phase", kPhaseNames.at(static_cast<std::size_t>(status.phase))},
            {"pods", gang.workload->total_pods()},
@@ -165,16 +165,15 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
   if (!status.message.empty()) out["message"] = status.message.substr(0, kLongestMessage);
   std::int64_t wanted = gang.workload->total_pods();
   for (const core::FinishedPods& each : gang.facts.finished) wanted -= each.count;
-  if (schema.has_restarts && status.has_restarts())
-    out["restarts"] = restarts_json(status.progress);
-  if (schema.has_recovery && gang.lost_node) {
+  const bool has_restarted =
+      status.progress.since(core::Wait::kRestart) != 0 || status.progress.restart_time > 0;
+  if (status.admission && has_restarted) out["restarts"] = restarts_json(status.progress);
+  if (gang.lost_node) {
     out["lostNode"] = true;
     if (gang.workload->has_protected_size(protected_gpus)) out["recovering"] = true;
   }
-  if (schema.has_provisioning && provisioning.number > 0)
-    out["provisioning"] = attempt_json(provisioning);
-  if (schema.has_ready && !gang.finished())
-    out["ready"] = std::to_string(status.ready) + "/" + std::to_string(wanted);
+  if (provisioning.number > 0) out["provisioning"] = attempt_json(provisioning);
+  if (!gang.finished()) out["ready"] = std::to_string(status.ready) + "/" + std::to_string(wanted);
   if (status.racks > 0) out["racks"] = status.racks;
   if (gang.requeues > 0) {
     Json& state = out["requeueState"] = {{"count", gang.requeues}};
@@ -203,12 +202,35 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     if (Json progress = progress_json(status, gang); !progress.is_null())
       out["requeueState"]["progress"] = std::move(progress);
   }
+  for (const std::string& each : missing) {
+    const Json::json_pointer field(each);
+    if (out.contains(field)) out[field.parent_pointer()].erase(field.back());
+  }
   return api::text_of(out);
 }
 
 std::string with_admission(const GangStatus& status, const std::string& text) {
-  // "admission" is the first of the keys in their order.
-  return status.admission ? R"({"admission":)" + *status.admission + "," + text.substr(1) : text;
+  if (!status.admission) return text;
+  Json fields = api::json_of(text);
+  fields["admission"] = nullptr;
+  std::string out;
+  for (const auto& each : fields.items()) {
+    out.append(out.empty() ? "{" : ",").append(api::text_of(each.key())).append(":");
+    out += each.key() == "admission" ? *status.admission : api::text_of(each.value());
+  }
+  return out + "}";
+}
+
+MissingFields dropped_fields(const std::string& sent_status, const std::string& stored_gang) {
+  const Json stored = api::json_of(stored_gang);
+  MissingFields dropped;
+  for (const Json& change : Json::diff(api::json_of(sent_status), api::at(stored, "status"))) {
+    const auto field = change["path"].get<std::string>();
+    const bool is_element =
+        std::isdigit(static_cast<unsigned char>(field[field.rfind('/') + 1])) != 0;
+    if (change["op"] == "remove" && !is_element) dropped.insert(field);
+  }
+  return dropped;
 }
 
 Request write_record(const core::Workload& workload, const std::vector<core::Origin>& owners,

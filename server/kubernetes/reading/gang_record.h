@@ -34,7 +34,7 @@ struct GangRecord {
   std::optional<core::AdmittedTerms> terms;
   core::GangProgress progress;
   std::vector<std::string> suspect_nodes;
-  bool started = false, has_restarts = false, lost_node = false;
+  bool started = false, lost_node = false;
   std::int64_t term = 0, max_exec_time = 0, admitted_limit = 0;
   ProvisioningAttempt provisioning;
   std::uint64_t seen = 0;  // Mirror::tick() when this version was read
@@ -61,9 +61,6 @@ struct GangStatus {
   static GangStatus of(RecordPhase phase, core::Reason reason, std::string message) {
     return {phase, std::string(core::reason_name(reason)), std::move(message)};
   }
-  bool has_restarts() const {
-    return admission && (progress.since(core::Wait::kRestart) != 0 || progress.restart_time > 0);
-  }
   /// `clause` begins with its punctuation.
   void add_to_message(const std::string& clause) {
     if (!clause.empty() && message.ends_with('.')) message.pop_back();
@@ -71,16 +68,19 @@ struct GangStatus {
   }
 };
 
-/// Says which of the newer fields of the status the installed definition of Gang has.
-struct GangSchema {
-  bool has_ready = true, has_restarts = true, has_recovery = true, has_provisioning = true;
-};
+/// These fields of the status are missing from the installed definition of Gang. They are JSON
+/// pointers, such as "/ready".
+using MissingFields = std::set<std::string>;
+
+/// Returns the fields of a status that the API server has left out of the Gang that it stored.
+MissingFields dropped_fields(const std::string& sent_status, const std::string& stored_gang);
 
 /// Leaves the admission out, which can be large.
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term, GangSchema schema = {}, std::int64_t protected_gpus = 0,
+                        std::int64_t term, const MissingFields& missing = {},
+                        std::int64_t protected_gpus = 0,
                         const ProvisioningAttempt& provisioning = {});
-/// Adds the admission to a status_text().
+/// Adds the admission to a status_text(). The keys stay sorted, as the API server returns them.
 std::string with_admission(const GangStatus& status, const std::string& text);
 
 /// Creates the record, or updates `old` if that is not null.

@@ -15,6 +15,13 @@ Answer pretend_fence(FakeApiServer& server, const Request& request) {
   return {200, pod.dump()};
 }
 
+/// The Gang is stored with another value than the one that was written.
+void change_racks(std::string& body) {
+  constexpr std::string_view kKey = R"("racks":)";
+  if (const std::size_t at = body.find(kKey); at != std::string::npos)
+    body.insert(at + kKey.size(), "9");
+}
+
 }  // namespace
 
 void hide(std::string_view key, std::string& text) {
@@ -92,7 +99,7 @@ Answer Connection::call(Request request) {
   const std::optional<Answer> refused = refusal(request);
   if (refused) network_.lag.add_fault(0);
   if (request.verb == "get" && request.resource == "pods") ++network_.pod_reads;
-  if (network_.bug == PlantedBug::kRewritesGangs) hide("\"racks\"", request.body);
+  if (network_.bug == PlantedBug::kRewritesGangs) change_racks(request.body);
   const bool skips_fence = network_.bug == PlantedBug::kNoFence &&
                            request.body.find("tessera.dev/term") != std::string::npos;
   if (network_.bug == PlantedBug::kKeepsRequests && request.verb == "delete" &&

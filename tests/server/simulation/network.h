@@ -25,7 +25,7 @@ enum class PlantedBug : std::uint8_t {
   kIgnoresMinimum,    // Each Job is taken to work with one pod.
   kNoDeadline,        // bindTimeout never ends.
   kNoReason,          // The reason of a gang that lacks quota is lost.
-  kRewritesGangs,     // A field of each Gang is lost, and written again.
+  kRewritesGangs,     // A field of each Gang is changed, and written again.
   kReclaimsByAge,     // A reclaim takes its victims in the order of Kueue.
   kNoHeldNodes,       // Open slots hold no nodes.
   // These break guarantee 3.
