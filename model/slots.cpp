@@ -136,6 +136,16 @@ ShapePtr charge_for(const PodShape& shape) {
   return std::make_shared<PodShape>(PodShape{shape.request, shape.quota});
 }
 
+ShapePtr with_unknown_filter(PodShape shape) {
+  shape.filter = {};
+  shape.filter.required.emplace(1);
+  return std::make_shared<PodShape>(std::move(shape));
+}
+
+bool has_unknown_filter(const PodShape& shape) {
+  return shape.filter == with_unknown_filter({})->filter;
+}
+
 void avoid_nodes(const std::vector<std::string>& nodes, topology::NodeFilter& filter) {
   if (nodes.empty()) return;
   if (!filter.required) filter.required.emplace(1);

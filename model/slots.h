@@ -40,6 +40,9 @@ bool exceeds(const Amounts& asked, const Amounts& granted);
 Amounts excess_over(const Amounts& asked, const Amounts& granted);
 /// Returns the shape without its filter.
 ShapePtr charge_for(const PodShape& shape);
+/// Returns what an open slot wants while its pod's filter is not known. It matches no node.
+ShapePtr with_unknown_filter(PodShape shape);
+bool has_unknown_filter(const PodShape& shape);
 /// Makes the filter refuse the nodes of these names.
 void avoid_nodes(const std::vector<std::string>& nodes, topology::NodeFilter& filter);
 /// Makes the filter refuse the nodes that do not meet the requirement.

@@ -8,13 +8,13 @@
 namespace tessera::core {
 namespace {
 
-/// Returns the keys of the taints on these slots' nodes, without those of node conditions and
-/// drains.
+/// Returns the keys of the taints on the nodes of those slots that are not open, without those of
+/// node conditions and drains.
 std::set<std::string_view> site_taint_keys(const GangView& view, const std::vector<Slot>& slots) {
   std::set<std::string_view> keys;
   for (const Slot& slot : slots) {
     const topology::NodeRecord* node = view.node_of(slot.host);
-    if (node == nullptr) continue;
+    if (node == nullptr || slot.wanted) continue;
     for (const topology::Taint& taint : node->taints) {
       const std::string_view key = taint.key.view();
       if (key != kDrainTaint && !key.starts_with("node.kubernetes.io/")) keys.insert(key);
@@ -189,7 +189,8 @@ class SlotReviewer {
     // Nothing creates a single pod again, so another node would stay empty.
     if (view_.workload->origin.kind == "Pod" && view_.workload->total_pods() == 1) return;
     // Its last pod knew better than a forecast which taints it tolerates.
-    if (slots_[s].wanted && expected_.contains(slots_[s].pod_set)) return;
+    const bool has_seen_pod = slots_[s].wanted && !has_unknown_filter(*slots_[s].wanted);
+    if (has_seen_pod && expected_.contains(slots_[s].pod_set)) return;
     if (slots_[s].wanted || in_the_way_.contains(slots_[s].pod_set) || was_rejected(s) ||
         is_broken(s))
       open(s, forecast(slots_[s]));

@@ -54,8 +54,7 @@ std::vector<core::SlotRun> slots_in(Value list, ingest::FieldReader& context) {
     core::PodShape shape{context.amounts({}, each, "requests", ""),
                          context.amounts({}, each, each["quota"] ? "quota" : "requests", "")};
     const core::ShapePtr charged = core::charge_for(shape);
-    shape.filter.required.emplace(1);
-    const auto wanted = each["open"] ? std::make_shared<core::PodShape>(std::move(shape)) : nullptr;
+    const auto wanted = each["open"] ? core::with_unknown_filter(std::move(shape)) : nullptr;
     for (const auto& [first, last] : ingest::ranges_in(each["ranks"].text()))
       runs.push_back({first, last - first + 1, charged, wanted});
   }

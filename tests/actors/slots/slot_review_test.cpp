@@ -2,6 +2,7 @@
 // Each step of a pod has a named case.
 #include "actors/slots/slot_review.h"
 
+#include "actors/slots/gang_rules.h"
 #include "tests/actors/slots/slot_fixture.h"
 
 namespace tessera::core {
@@ -97,6 +98,17 @@ TEST_F(PodSteps, AFurtherRankAwaitsASlot) {
   workload.gang.pod_sets[0].count = 3;
   add_pod(2, State::kWaiting);
   EXPECT_EQ(last_step(), PodStep::kAwaitSlot);
+}
+
+TEST_F(PodSteps, ARestoredOpenSlotExpectsAPodLikeItsTemplate) {
+  view.pods.clear();
+  nodes.at(Symbol("a")).taints = {test::taint("nvidia.com/gpu", "present")};
+  node_b().taints = {test::taint("nvidia.com/gpu", "present"), test::taint("xid", "79")};
+  view.slots[1].wanted = with_unknown_filter(shape_of(4));
+  const Slot slot = review_slots(view).slots.at(1);
+  EXPECT_EQ(why_open(view, slot), OpenCause::kBrokenNode);
+  node_b().taints.pop_back();
+  EXPECT_EQ(why_open(view, slot), OpenCause::kNoRoom);
 }
 
 }  // namespace

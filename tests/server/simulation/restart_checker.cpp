@@ -13,7 +13,6 @@ constexpr std::string_view kEndOfRestart = "admission that ends during a restart
 constexpr Verdict kTimeIsUp{kEndOfRestart, "it has lacked pods for maxWait"},
     kDrained{kEndOfRestart, "one of its nodes is drained or deleted"},
     kNoRestart{kEndOfRestart, "it is preempted, held, or cannot start its pods"},
-    kEndedInFailover{kEndOfRestart, "a fault has delayed what the leader knows", 10},
     kRunsAgain{kReturn, "it runs again in time"}, kLosesChance{kReturn, "it no longer can"},
     kBehindReservation{kReturn, "a gang of at least its priority has a reservation", 10};
 
@@ -130,7 +129,6 @@ void RestartChecker::check_end(const Json& before, const Json& after, const Run&
   if (run.incomplete_time + 5 * kSecond >= kMaxWait) return network_.pass(kTimeIsUp);
   if (any_node([&](const auto& each) { return past_.node(each).drained >= horizon; }))
     return network_.pass(kDrained);
-  if (network_.lag.is_raised()) return network_.pass(kEndedInFailover);
   network_.report(9, name + " loses its nodes with the reason " + reason + " after " +
                          std::to_string(run.incomplete_time / kSecond) + " seconds of a restart");
 }

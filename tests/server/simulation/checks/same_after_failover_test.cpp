@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+// A failover changes no decision. Each case leads a gang into a state in which it waits, restarts
+// or is stopped. What follows is compared between a run with a failover in that state and one
+// without.
+#include "tests/server/simulation/checks/cluster_fixture.h"
+
+namespace tessera::simulation {
+namespace {
+
+/// The Job "urgent" is the subject, and the Job "low" competes with it.
+struct Scene : ClusterFixture {
+  explicit Scene(const char* profile_name) : options{profile_name} { add_queue("a", 400); }
+  void TestBody() override {}
+
+  void start_both(const JobSpec& subject, std::int64_t low_pods) {
+    add_job(subject);
+    serve(options);
+    add_job({"low", low_pods});
+    run(5);
+  }
+  void start_victim(Way way = Way::kGate) {
+    add_job({"low", 4, way});
+    serve(options);
+    run(5);
+  }
+  /// The controller of the subject creates no further pod.
+  void end_all_ranks() {
+    workloads.limit_pods("urgent", 0);
+    workloads.crash("urgent");
+  }
+  /// Returns what a user sees. A pod that was stopped and created again counts as another one.
+  std::string outcome() {
+    std::string seen;
+    for (const char* job : {"urgent", "low"}) {
+      const Json status = gang_status(job);
+      seen += std::string(job) + " " + text(status, {"phase"}) + " " + text(status, {"reason"});
+      // The order in which pods end is random, so the nodes that a gang gets may differ.
+      seen += " " + std::to_string(running(job).size());
+      for (const std::string& each : running(job)) pods_seen.insert(each);
+      seen += "; ";
+    }
+    return seen + std::to_string(pods_seen.size()) + " pods so far";
+  }
+
+  ReplicaOptions options;
+  std::set<std::string> pods_seen;
+};
+
+struct FailoverState {
+  const char* name;
+  std::function<void(Scene&)> enter;
+  const char* shows;  // The outcome begins with this when the state is reached.
+};
+
+std::vector<FailoverState> failover_states() {
+  return {
+      {"AwaitsItsFirstPods",
+       [](Scene& s) {
+         s.workloads.limit_pods("urgent", 1);
+         s.start_both(Scene::urgent(4), 1);
+       },
+       "urgent Admitted MinMembers 0;"},
+      {"BacksOff",
+       [](Scene& s) {
+         s.workloads.limit_pods("urgent", 1);
+         s.start_both(Scene::urgent(4), 1);
+         s.run(120);
+       },
+       "urgent Waiting"},
+      {"HasAnUnboundPod",
+       [](Scene& s) {
+         s.controllers.set_unbindable("r-0", true);
+         s.start_both(Scene::urgent(3), 2);
+       },
+       "urgent Admitted"},
+      {"RunsBelowItsMinimum",
+       [](Scene& s) {
+         s.start_both(Scene::urgent(4), 1);
+         s.controllers.set_gpus("r-0", 0);
+       },
+       "urgent Admitted NodeHealth 3;"},
+      {"RestartsWithoutPods",
+       [](Scene& s) {
+         s.workloads.end_ranks_together("urgent");
+         s.start_both(Scene::urgent(4), 1);
+         s.end_all_ranks();
+       },
+       "urgent Admitted MinMembers 0;"},
+      {"RestartsWithAnOpenSlot",
+       [](Scene& s) {
+         s.workloads.end_ranks_together("urgent");
+         s.start_both(Scene::urgent(4), 1);
+         s.controllers.set_gpus("r-0", 0);
+       },
+       "urgent Admitted NodeHealth 0;"},
+      {"RestartsWithAnOpenSlotAndNoPods",
+       [](Scene& s) {
+         s.taint_gpu_nodes();
+         s.workloads.end_ranks_together("urgent");
+         s.start_both(Scene::urgent(4), 1);
+         s.end_all_ranks();
+         s.controllers.reboot("r-0", 60 * kSecond);
+       },
+       "urgent Admitted"},
+      {"AwaitsASlowVictim",
+       [](Scene& s) {
+         s.start_victim();
+         for (const std::string& each : s.running("low"))
+           s.controllers.delay_next_step(each, 28 * kSecond);
+         s.add_job(Scene::urgent(4));
+       },
+       "urgent "},
+      {"HasAVictimThatABudgetProtects",
+       [](Scene& s) {
+         s.workloads.add_budget("low", 0);
+         s.start_victim();
+         s.add_job(Scene::urgent(4));
+       },
+       "urgent "},
+  };
+}
+
+class SameAfterFailover : public testing::TestWithParam<std::tuple<FailoverState, const char*>> {
+ protected:
+  static std::vector<std::string> outcomes(bool fails_over) {
+    const auto& [state, profile] = GetParam();
+    Scene scene(profile);
+    state.enter(scene);
+    scene.run(15);
+    std::vector<std::string> all{scene.outcome()};
+    EXPECT_THAT(all.front(), StartsWith(state.shows));
+    fails_over ? scene.fail_over(scene.options) : scene.run(5);
+    for (int seconds = 0; seconds < 900; seconds += 60) {
+      if (seconds == 180) scene.workloads.limit_pods("urgent", INT64_MAX);
+      scene.run(seconds == 0 ? 15 : 60);
+      all.push_back(scene.outcome());
+    }
+    EXPECT_EQ(scene.checker.violation(), "");
+    return all;
+  }
+};
+
+TEST_P(SameAfterFailover, AsWithoutIt) {
+  EXPECT_THAT(outcomes(true), testing::ElementsAreArray(outcomes(false)));
+}
+
+INSTANTIATE_TEST_SUITE_P(States, SameAfterFailover,
+                         testing::Combine(testing::ValuesIn(failover_states()),
+                                          testing::Values("default", "goodput")),
+                         [](const auto& each) {
+                           return std::string(std::get<0>(each.param).name) + "_" +
+                                  std::get<1>(each.param);
+                         });
+
+}  // namespace
+}  // namespace tessera::simulation
