@@ -59,6 +59,15 @@ void open_broken_slots(const Mirror& mirror, const core::WorkloadState& gang,
                    profile, now);
 }
 
+/// The Gang does not say whether the gang has given idle slots back. If it has no pods to grow
+/// with, it is taken to have done so, and grows when one of them waits for a slot.
+bool awaits_pods(const Mirror& mirror, const core::WorkloadState& gang,
+                 const core::GangOrder& adoption) {
+  const core::GangFacts& facts = adoption.facts.value();
+  if (!adoption.admission) return adoption.requeues > 0 && lacks_pods(mirror, gang, facts);
+  return !adoption.evicting && makes_all_pods_at_once(*gang.workload) && facts.never_preempts;
+}
+
 void adopt_from_predecessors(const Mirror& mirror,
                              const std::unordered_map<std::string, live::GangPtr>& gangs,
                              std::vector<core::GangOrder>& orders) {
@@ -140,10 +149,10 @@ std::vector<core::GangOrder> adoptions(const Mirror& mirror,
       live::restore_pod_sets(*restored, *adoption.admission);
       gang.workload = restored;
     }
+    gang.admission = adoption.admission;
     adoption.facts = with_recorded_facts(facts_of(mirror, gang, adoption.admission != nullptr),
                                          mirror.records().at(key));
-    adoption.facts->awaits_pods =
-        !adoption.admission && adoption.requeues > 0 && lacks_pods(mirror, gang, *adoption.facts);
+    adoption.facts->awaits_pods = awaits_pods(mirror, gang, adoption);
     if (!adoption.admission || adoption.evicting) continue;
     const auto held = std::make_shared<core::Admission>(
         core::with_all_runs(*gang.workload, {}, *adoption.admission));

@@ -102,6 +102,15 @@ std::vector<FailoverState> failover_states() {
          s.controllers.reboot("r-0", 60 * kSecond);
        },
        "urgent Admitted"},
+      {"HasGivenIdleSlotsBack",
+       [](Scene& s) {
+         JobSpec elastic = Scene::urgent(4);
+         elastic.minimum = 1;
+         s.workloads.limit_pods("urgent", 1);
+         s.start_both(elastic, 3);
+         s.run(130);
+       },
+       "urgent Admitted"},
       {"AwaitsASlowVictim",
        [](Scene& s) {
          s.start_victim();
