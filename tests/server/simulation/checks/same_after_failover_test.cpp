@@ -52,7 +52,7 @@ struct FailoverState {
   const char* shows;  // The outcome begins with this when the state is reached.
 };
 
-std::vector<FailoverState> failover_states() {
+std::vector<FailoverState> waiting_states() {
   return {
       {"AwaitsItsFirstPods",
        [](Scene& s) {
@@ -79,6 +79,20 @@ std::vector<FailoverState> failover_states() {
          s.controllers.set_gpus("r-0", 0);
        },
        "urgent Admitted NodeHealth 3;"},
+      {"HasGivenIdleSlotsBack",
+       [](Scene& s) {
+         JobSpec elastic = Scene::urgent(4);
+         elastic.minimum = 1;
+         s.workloads.limit_pods("urgent", 1);
+         s.start_both(elastic, 3);
+         s.run(130);
+       },
+       "urgent Admitted"},
+  };
+}
+
+std::vector<FailoverState> states_of_restarts_and_victims() {
+  return {
       {"RestartsWithoutPods",
        [](Scene& s) {
          s.workloads.end_ranks_together("urgent");
@@ -102,15 +116,6 @@ std::vector<FailoverState> failover_states() {
          s.controllers.reboot("r-0", 60 * kSecond);
        },
        "urgent Admitted"},
-      {"HasGivenIdleSlotsBack",
-       [](Scene& s) {
-         JobSpec elastic = Scene::urgent(4);
-         elastic.minimum = 1;
-         s.workloads.limit_pods("urgent", 1);
-         s.start_both(elastic, 3);
-         s.run(130);
-       },
-       "urgent Admitted"},
       {"AwaitsASlowVictim",
        [](Scene& s) {
          s.start_victim();
@@ -127,6 +132,12 @@ std::vector<FailoverState> failover_states() {
        },
        "urgent "},
   };
+}
+
+std::vector<FailoverState> failover_states() {
+  std::vector<FailoverState> all = waiting_states();
+  for (const FailoverState& each : states_of_restarts_and_victims()) all.push_back(each);
+  return all;
 }
 
 class SameAfterFailover : public testing::TestWithParam<std::tuple<FailoverState, const char*>> {
