@@ -43,8 +43,9 @@ DeadlineRow at_once(bool applies, GangStep step, AdmissionEnd end) {
 }
 
 bool is_hopeless(const GangCondition& gang, const WaitLimits& limits) {
+  const bool fails_fast = limits.evicts_on_failure && gang.lost_node && !gang.is_only_degraded;
   return gang.lacks_slots && !gang.will_preempt && !gang.grace_period &&
-         (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure));
+         (gang.lost_for_good || fails_fast);
 }
 
 auto withdrawal_table(const WithdrawalCondition& gang) {

@@ -68,6 +68,7 @@ struct GangCondition {
   bool tried_moving = false;   // The planner has found no hosts for its open slots.
   bool lost_for_good = false;  // The node of an open slot was deleted or drained.
   bool lost_node = false;
+  bool is_only_degraded = false;  // Its lost nodes are ready, so Kueue would see no failure.
   bool will_preempt = false, awaits_victims = false;  // These are about its open slots.
   bool keeps_pods = false;  // It is a service, or its pods cannot all be stopped.
   bool most_nodes_unready = false;

@@ -62,13 +62,13 @@ bool has_foreign_taint(const GangView& view, const Slot& slot, const topology::N
          topology::FilterCause::kNone;
 }
 
-bool is_broken_for(const GangView& view, const Slot& slot, const topology::NodeRecord& node) {
+bool is_degraded(const GangView& view, const Slot& slot, const topology::NodeRecord& node) {
   const std::vector<std::string>& suspects = view.facts->suspect_nodes;
   const bool rejects_pods =
       std::count(suspects.begin(), suspects.end(), node.name.view()) > 0 ||
       std::count(view.rejecting_hosts.begin(), view.rejecting_hosts.end(), slot.host) > 0;
   const bool has_shrunk = exceeds(topology::without_locks(slot.charged->request), node.allocatable);
-  return !is_healthy(node) || rejects_pods || has_shrunk || has_foreign_taint(view, slot, node);
+  return !is_healthy(node) || rejects_pods || has_shrunk;
 }
 
 /// A slot without a charge is that of a rank that had finished.
@@ -126,7 +126,8 @@ OpenCause why_open(const GangView& view, const Slot& open_slot) {
   const topology::NodeRecord* node = view.node_of(open_slot.host);
   if (node == nullptr || node->unschedulable || drain_taint(*node) != nullptr)
     return OpenCause::kGoneNode;
-  if (is_broken_for(view, open_slot, *node)) return OpenCause::kBrokenNode;
+  if (!node->ready || has_foreign_taint(view, open_slot, *node)) return OpenCause::kBrokenNode;
+  if (is_degraded(view, open_slot, *node)) return OpenCause::kDegradedNode;
   const topology::FilterVerdict verdict = topology::test_node(
       *node, open_slot.wanted->filter, view.flavors[open_slot.pod_set].tolerations);
   const bool wants_other_nodes =
@@ -140,12 +141,14 @@ bool has_changed_pod(const GangView& view, const Slot& slot) {
 }
 
 void note_lost_nodes(const GangView& view, std::span<const Slot> slots, GangCondition& condition) {
+  OpenCause worst = OpenCause::kNoRoom;
   for (const Slot& slot : slots) {
-    if (!slot.wanted) continue;
-    const OpenCause cause = why_open(view, slot);
-    if (cause == OpenCause::kGoneNode) condition.lost_for_good = true;
-    if (cause >= OpenCause::kBrokenNode) condition.lost_node = true;
+    if (slot.wanted) worst = std::max(worst, why_open(view, slot));
   }
+  if (worst < OpenCause::kDegradedNode) return;
+  condition.lost_node = true;
+  condition.lost_for_good = worst == OpenCause::kGoneNode;
+  condition.is_only_degraded = worst == OpenCause::kDegradedNode;
 }
 
 std::vector<std::vector<SharedDomain>> shared_domains(const solver::Gang& gang) {

@@ -25,10 +25,11 @@ bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
 
 /// Why a slot is open. If several causes hold, the last of them counts.
 enum class OpenCause : std::uint8_t {
-  kNoRoom,      // Its pod could use the node, but not the room there.
-  kChangedPod,  // Its pod asks for more than the slot has, or for other nodes.
-  kBrokenNode,
-  kGoneNode,  // The node is deleted, cordoned or drained, so it is not expected back.
+  kNoRoom,        // Its pod could use the node, but not the room there.
+  kChangedPod,    // Its pod asks for more than the slot has, or for other nodes.
+  kDegradedNode,  // The node is ready, but has lost resources, is under pressure, or rejects pods.
+  kBrokenNode,    // The node is not ready, or is tainted.
+  kGoneNode,      // The node is deleted, cordoned or drained, so it is not expected back.
 };
 /// A taint breaks a node only if neither the pod nor its template tolerates it.
 OpenCause why_open(const GangView& view, const Slot& open_slot);

@@ -126,6 +126,8 @@ std::vector<WaitCase> slot_cases() {
        kLostNode},
       {"NodeIsGoneForGood", damaged_with(&GangCondition::lost_for_good), 3, kEvict, kLostNode},
       {"ProfileEvictsOnFailure", kDamaged, 3, kEvict, kLostNode, evicts},
+      {"DegradedNodeIsNotHopeless", damaged_with(&GangCondition::is_only_degraded), 600, kEvict,
+       kLostNode, evicts},
       {"PreemptorIsNotHopeless", damaged_with(&GangCondition::will_preempt), 600, kEvict, kLostNode,
        evicts},
       {"NodeStaysBroken", kDamaged, 600, kEvict, kLostNode},

@@ -61,20 +61,21 @@ TEST_F(OpenSlot, AnUnreadyNodeIsBroken) {
   EXPECT_EQ(losses(), std::pair(true, false));
 }
 
-TEST_F(OpenSlot, ANodeThatHasLostAGpuIsBroken) {
+TEST_F(OpenSlot, ANodeThatHasLostAGpuIsDegraded) {
   node_b().allocatable = gpus(3);
-  EXPECT_EQ(cause(), OpenCause::kBrokenNode);
+  EXPECT_EQ(cause(), OpenCause::kDegradedNode);
+  EXPECT_EQ(losses(), std::pair(true, false));
   node_b().capacity = gpus(3);
-  EXPECT_EQ(cause(), OpenCause::kBrokenNode);
+  EXPECT_EQ(cause(), OpenCause::kDegradedNode);
 }
 
-TEST_F(OpenSlot, ANodeThatRejectsPodsIsBroken) {
+TEST_F(OpenSlot, ANodeThatRejectsPodsIsDegraded) {
   view.rejecting_hosts = {Symbol("b")};
-  EXPECT_EQ(cause(), OpenCause::kBrokenNode);
+  EXPECT_EQ(cause(), OpenCause::kDegradedNode);
   view.rejecting_hosts.clear();
   facts.suspect_nodes = {"b"};
   avoid_nodes(facts.suspect_nodes, wanted.filter);
-  EXPECT_EQ(cause(), OpenCause::kBrokenNode);
+  EXPECT_EQ(cause(), OpenCause::kDegradedNode);
   EXPECT_FALSE(has_changed_pod(view, slot()));
 }
 
