@@ -36,7 +36,17 @@ struct PreemptedBy {
   PreemptionReason reason = PreemptionReason::kInClusterQueue;
 };
 
+/// Only the transitions of server/objects/gang_life.h change what a gang holds or is promised.
 struct WorkloadState {
+  enum class Phase : std::uint8_t {
+    kWaiting,
+    kUnqueued,  // Its pods run without an admission.
+    kAdmitted,
+    kShedding,  // It loses some pods, and keeps the others.
+    kEvicting,
+    kFinished,
+  };
+
   // What the objects say.
   std::shared_ptr<const Workload> workload;  // without an admission
   std::string source;                        // key of the object that it was read from
@@ -93,9 +103,15 @@ struct WorkloadState {
 
   std::int64_t generation = 1;
   std::uint64_t version = 0;  // number of the row of its last change
+  /// This transition has begun in a phase that does not allow it. Only tests read it.
+  const char* wrong_transition = nullptr;
 
+  Phase phase() const {
+    if (admission) return evicting ? Phase::kEvicting : shed ? Phase::kShedding : Phase::kAdmitted;
+    return finished() ? Phase::kFinished : runs ? Phase::kUnqueued : Phase::kWaiting;
+  }
   bool finished() const { return workload->status.finished; }
-  bool waits() const { return !admission && !finished() && !runs; }
+  bool waits() const { return phase() == Phase::kWaiting; }
   /// An evicted gang has waited since its admission began to end, and not only since it ended.
   std::int64_t queued_since() const {
     const bool was_evicted = !admission && eviction && eviction_began != INT64_MIN;

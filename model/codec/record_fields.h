@@ -108,7 +108,8 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("stopped", &WorkloadState::stopped), field("stored", &WorkloadState::stored),
     field("suspended", &WorkloadState::suspended), field("theirs", &WorkloadState::theirs),
     field("unreadySince", &WorkloadState::unready_since, INT64_MIN),
-    field("version", &WorkloadState::version), field("workload", &WorkloadState::workload));
+    field("version", &WorkloadState::version), field("workload", &WorkloadState::workload),
+    left_out(&WorkloadState::wrong_transition));
 template <>
 inline constexpr std::array<std::string_view, 12> kNames<GangOrder::What> = {
     "Adopt",  "Evict",  "Stopped", "Activate", "Deactivate", "AvoidNothing",

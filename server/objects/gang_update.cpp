@@ -15,7 +15,7 @@
 #include "model/grown.h"
 #include "model/resize.h"
 #include "model/slots.h"
-#include "server/objects/gang_orders.h"
+#include "server/objects/gang_life.h"
 #include "server/objects/members.h"
 #include "server/objects/resizing.h"
 #include "server/objects/workload_store.h"
@@ -51,7 +51,7 @@ bool same_places(const core::Admission& a, const core::Admission& b) {
 bool follow_suspension(core::WorkloadState& gang, const ingest::JobMarks& marks, Cause cause) {
   if (std::exchange(gang.suspended, marks.suspended) == marks.suspended) return false;
   if (cause.fact && !cause.has_connector && !gang.stored && !gang.evicting && !gang.theirs)
-    gang.deactivated = marks.suspended && (gang.deactivated || cause.has_pods || gang.started);
+    set_active(gang, !(marks.suspended && (gang.deactivated || cause.has_pods || gang.started)));
   return true;
 }
 
@@ -68,16 +68,7 @@ bool take_given(core::WorkloadState& gang, const core::WorkloadStatus& status, C
     gang.theirs = true;  // the fact confirms what the gang holds
     return false;
   }
-  release(gang, now);
-  if (given == 0) return true;
-  gang.admission = std::make_shared<core::Admission>(*status.admission);
-  gang.cluster_queue = gang.admission->cluster_queue;
-  gang.theirs = true;
-  gang.eviction.reset();
-  gang.preempted.reset();
-  gang.promise = nullptr;
-  ++gang.admissions;
-  if (status.admitted_at != INT64_MIN) gang.since = status.admitted_at;
+  accept(gang, status, now);
   return true;
 }
 
@@ -110,15 +101,6 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   return kept;
 }
 
-/// The pods of a pod set that is gone need not be stopped any more.
-void forget_removed_surplus(core::WorkloadState& gang, const core::Workload& workload) {
-  if (!gang.shed) return;
-  const auto shed = std::make_shared<core::Admission>(*gang.shed);
-  std::erase_if(shed->pod_sets,
-                [&](const auto& each) { return !ingest::find_pod_set(workload, each.name); });
-  gang.shed = workload.is_made_of_pods() && shed->pods() > 0 ? shed : nullptr;
-}
-
 /// The gang gives back its surplus at once. What it lacks it gets by growth.
 void follow_size(core::WorkloadState& gang, core::Workload& kept, const Linked::Gang& read,
                  Cause cause) {
@@ -136,10 +118,7 @@ void follow_size(core::WorkloadState& gang, core::Workload& kept, const Linked::
       core::cut_to(kept, core::with_new_names(*gang.workload, kept, *gang.admission));
   if (joins && read.bound_pods && !gang.shed) remove_members(kept, rest, asked, *read.bound_pods);
   if (!is_resized && kept.total_pods() == gang.workload->total_pods()) return;
-  if (rest.pods() < gang.admission->pods()) ++gang.admissions;
-  forget_removed_surplus(gang, kept);
-  gang.admission = std::make_shared<core::Admission>(core::cut_to(kept, rest));
-  gang.moves.clear();
+  shrink(gang, kept, rest);
 }
 
 /// In a cluster, a gang keeps its slots whatever its objects say. The connector revises them.
@@ -194,12 +173,11 @@ bool has_same_pod_sets(const core::Workload& a, const core::Workload& b) {
 
 /// A gang that asks for something else forgets what its old request has caused.
 void start_afresh(core::WorkloadState& gang, const core::Workload& asked, Cause cause) {
-  gang.promise = nullptr;
+  set_promise(gang, nullptr);
   // In a cluster, spec.active holds a gang, and its request also changes when its pods come and go.
   if (cause.has_connector && gang.workload->queue == asked.queue) return;
-  gang.deactivated = gang.deactivated && cause.has_connector;
-  gang.requeues = 0;
-  gang.requeue_at = INT64_MIN;
+  if (!cause.has_connector) set_active(gang, true);
+  forget_backoff(gang);
 }
 
 /// The pods of a PodGroup come and go, so only its minimum shows how large its user wants it.
@@ -221,7 +199,7 @@ void end_recovery_of_changed_job(core::WorkloadState& gang, const core::Workload
   const bool was_suspended = toggled && gang.suspended && !gang.evicting;
   if (was_suspended || !gang.workload->active || gang.finished() ||
       is_enlarged(*old, *gang.workload))
-    gang.lost_node = false;
+    end_recovery(gang);
 }
 
 /// The connector has counted the finished pods for the old size, so the gang might preempt for pods
@@ -229,8 +207,7 @@ void end_recovery_of_changed_job(core::WorkloadState& gang, const core::Workload
 void hold_until_recounted(core::WorkloadState& gang) {
   if (!gang.managed || ingest::control_of(*gang.workload).completions == nullptr) return;
   if (gang.facts.held_by.empty()) gang.facts.held_by = "its finished pods are being counted";
-  if (gang.admissions > 0) ++gang.admissions;  // A report for the old size no longer applies.
-  gang.moves.clear();
+  outdate_orders(gang);  // A report for the old size no longer applies.
 }
 
 }  // namespace
@@ -285,7 +262,7 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   // The connector reports when the pods of a job that is not suspended exist.
   const bool expects_pods = has_slots && gang.managed && !gang.of_pods && !gang.suspended;
   if (expects_pods && !gang.admission && (!old || toggled)) gang.facts.never_preempts = true;
-  gang.runs = runs;
+  set_unqueued(gang, runs);
   gang.source = std::move(read.source);
   if (old && !toggled && core::text_of_value(*old) == core::text_of_value(workload))
     return moved || (gang.stored && cause.changed);
@@ -296,16 +273,11 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   gang.workload = std::make_shared<core::Workload>(std::move(workload));
   end_recovery_of_changed_job(gang, old.get(), toggled);
   if (gang.promise && gang.promise->grows && old->total_pods() != gang.workload->total_pods())
-    gang.promise = nullptr;
+    set_promise(gang, nullptr);
   if (has_slots && old && old->total_pods() < gang.workload->total_pods())
     hold_until_recounted(gang);
   if (!has_slots || !gang.admission) return true;
-  if (!has_same_pod_sets(*old, *gang.workload)) {
-    gang.admission = std::make_shared<core::Admission>(
-        core::with_new_names(*old, *gang.workload, *gang.admission));
-    forget_removed_surplus(gang, *gang.workload);
-    ++gang.admissions;
-  }
+  if (!has_same_pod_sets(*old, *gang.workload)) rename_pod_sets(gang, *old);
   settle_slots(gang);
   return true;
 }

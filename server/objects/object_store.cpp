@@ -11,7 +11,7 @@
 #include "ingest/link/claims.h"
 #include "ingest/objects/job_parts.h"
 #include "model/codec/record_text.h"
-#include "server/objects/gang_orders.h"
+#include "server/objects/gang_life.h"
 #include "server/objects/gang_size.h"
 #include "server/objects/resizing.h"
 

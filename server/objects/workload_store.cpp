@@ -9,6 +9,7 @@
 #include "ingest/link/topologies.h"
 #include "model/resize.h"
 #include "server/objects/follow_pods.h"
+#include "server/objects/gang_life.h"
 #include "server/objects/gang_orders.h"
 
 namespace tessera::live {
@@ -230,22 +231,7 @@ void WorkloadStore::replace_slices(std::int64_t now) {
     GangPtr old = find(asked->replaces);
     if (!may_run(old)) old = earlier_slice(*asked);
     if (!old || old->theirs || !core::differs_only_in_size(*old->workload, *asked)) continue;
-    if (old->admission) {
-      core::WorkloadState& slice = edit(key);
-      slice.admission = std::make_shared<core::Admission>(core::cut_to(*asked, *old->admission));
-      slice.cluster_queue = old->cluster_queue;
-      slice.checks = old->checks;
-      slice.started = old->started;
-      slice.since = now;
-      slice.reason = core::Reason::kNone;
-      ++slice.admissions;
-    }
-    const auto finished = std::make_shared<core::Workload>(*old->workload);
-    finished->status.finished = true;
-    core::WorkloadState& replaced = edit(finished->key());
-    release(replaced, now);
-    replaced.workload = finished;
-    replaced.replaced = true;
+    succeed(edit(key), edit(old->workload->key()), now);
   }
 }
 
@@ -269,7 +255,7 @@ void WorkloadStore::follow_pods(const Nodes& nodes) {
     if (!may_run(gang) || gang->theirs || gang->shed || pods == pods_.end()) continue;
     if (auto moved =
             admission_at_pods(*gang, {pods->second.bound.begin(), pods->second.bound.end()}, nodes))
-      edit(key).admission = std::move(moved);
+      move_to_pods(edit(key), std::move(moved));
   }
 }
 

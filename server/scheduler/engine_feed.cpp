@@ -10,13 +10,11 @@
 #include "actors/explain/never.h"
 #include "actors/queues/shape.h"
 #include "model/codec/record_text.h"
-#include "model/grown.h"
 #include "model/held_at_start.h"
-#include "model/surplus.h"
 #include "model/withdrawals.h"
 #include "output/text/preemption_text.h"
 #include "output/text/replacement_text.h"
-#include "server/objects/gang_orders.h"
+#include "server/objects/gang_life.h"
 
 namespace tessera::server {
 namespace {
@@ -387,30 +385,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
   for (const core::Replacement& replacement : record.replacements) take(replacement, now);
   for (const core::Admitted& admitted : record.admitted) {
     core::WorkloadState& gang = gangs_.edit(keys_.at(admitted.gang));
-    ++gang.admissions;
-    gang.theirs = false;
-    gang.moves.clear();
-    gang.admission = admitted.grows ? std::make_shared<const core::Admission>(
-                                          core::merged(*gang.admission, *admitted.admission))
-                                    : admitted.admission;
-    if (gang.managed) live::settle_slots(gang);
-    gang.promise = nullptr;
-    gang.growth_reason = core::Reason::kNone;
-    if (admitted.grows) continue;
-    gang.reason = core::Reason::kNone;
-    gang.message.clear();
-    gang.checks = admitted.waits_for_checks;
-    gang.cluster_queue = admitted.admission->cluster_queue;
-    gang.since = now;
-    gang.requeue_at = INT64_MIN;
-    gang.eviction.reset();
-    gang.preempted.reset();
-    gang.avoid.clear();
-    // In a cluster, the admission may still be withdrawn, so the connector says when a pod runs.
-    gang.lost_node = gang.lost_node && gang.managed;
-    if (gang.managed) gang.facts.admitted_limit = gang.workload->limit;
-    // This saves the connector a report before it releases the pods.
-    if (gang.admission->pods() >= gang.workload->total_pods()) gang.facts.never_preempts = false;
+    admitted.grows ? live::grow(gang, *admitted.admission) : live::admit(gang, admitted, now);
   }
   for (const core::RefusedWorkload& refused : record.refused) take_preemption(refused);
   take_growth_reasons(record);
@@ -442,22 +417,13 @@ void EngineFeed::reopen_scaled_gangs(const core::CycleRecord& record) {
 void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   using enum core::LifeChange::Kind;
   core::WorkloadState& gang = gangs_.edit(keys_.at(change.gang));
-  if (change.kind == kStarted) gang.started = true;
-  if (change.kind == kSuspended && gang.workload->active) gang.deactivated = true;
-  if (change.kind == kSuspended || change.kind == kSpared) gang.promise = nullptr;
-  if (change.kind == kSuspended) gang.lost_node = false;
-  if (change.kind == kShrunk) gang.shed = nullptr;
-  if (change.kind == kShrunk) gang.preempted.reset();
-  if (change.kind == kShrunk || change.kind == kEvicting) gang.stopped = false;
+  if (change.kind == kStarted) live::start(gang);
+  if (change.kind == kSuspended && gang.workload->active) live::set_active(gang, false);
+  if (change.kind == kSuspended || change.kind == kSpared) live::set_promise(gang, nullptr);
+  if (change.kind == kSuspended) live::end_recovery(gang);
+  if (change.kind == kShrunk) live::end_shedding(gang);
   if (change.kind != kEvicting) return;
-  if (gang.promise && gang.promise->grows) gang.promise = nullptr;
-  gang.evicting = true;
-  gang.eviction = change.reason;
-  gang.eviction_began = now;
-  gang.lost_node = (gang.lost_node && gang.managed) ||
-                   core::is_loss_of_node(change.reason, *gang.workload, gang.facts.repair);
-  gang.requeues = change.requeues + (change.reason == core::EvictionReason::kBindTimeout ? 1 : 0);
-  gang.requeue_at = change.requeue_at;
+  live::begin_eviction(gang, change, now);
   if (orders_by_eviction_ && change.reason == core::EvictionReason::kPodsReadyTimeout)
     gang.queued_at = now;
 }
@@ -505,11 +471,12 @@ void EngineFeed::take_preemption(const core::RefusedWorkload& refused) {
   if (key == keys_.end()) return;
   const core::Preemption* preemption = refused.preemption.get();
   const auto promise = preemption != nullptr && preemption->is_held ? preemption->promise : nullptr;
-  if (gangs_.find(key->second)->promise != promise) gangs_.edit(key->second).promise = promise;
+  if (gangs_.find(key->second)->promise != promise)
+    live::set_promise(gangs_.edit(key->second), promise);
   if (preemption == nullptr) return;
   for (const core::Withdrawal& each : preemption->withdrawals) {
     core::WorkloadState& gang = gangs_.edit(keys_.at(each.gang));
-    gang.promise = nullptr;
+    live::set_promise(gang, nullptr);
     if (each.growth) continue;
     gang.reason = core::Reason::kNone;
     gang.message.clear();
@@ -520,18 +487,9 @@ void EngineFeed::take_preemption(const core::RefusedWorkload& refused) {
         victim.held.workload->status.protection == core::Protection::kUnlessReclaimed;
     if (victim.already && !needs_deletion) continue;
     core::WorkloadState& gang = gangs_.edit(keys_.at(victim.held.gang));
-    gang.preempted = {key->second, refused.workload->origin.display(), victim.reason};
-    gang.promise = preemption->is_held ? victim.promise : nullptr;
-    if (!victim.shed) continue;
-    gang.shed =
-        gang.managed
-            ? std::make_shared<core::Admission>(core::last_ranks(*gang.admission, *victim.shed))
-            : victim.shed;
-    gang.admission =
-        std::make_shared<const core::Admission>(core::unmerged(*gang.admission, *gang.shed));
-    gang.theirs = false;
-    gang.moves.clear();
-    ++gang.admissions;
+    live::choose_as_victim(gang, {key->second, refused.workload->origin.display(), victim.reason});
+    live::set_promise(gang, preemption->is_held ? victim.promise : nullptr);
+    if (victim.shed) live::shed(gang, victim.shed);
   }
 }
 
@@ -553,25 +511,8 @@ void EngineFeed::take(const core::Replacement& replacement, std::int64_t now) {
   }
   if (!replacement.admission) return;
   core::WorkloadState& gang = gangs_.edit(key);
-  const bool second_pass = std::exchange(gang.admission, replacement.admission)->is_delayed();
-  if (gang.shed) {
-    gang.shed =
-        std::make_shared<const core::Admission>(core::last_ranks(*gang.admission, *gang.shed));
-    gang.admission =
-        std::make_shared<const core::Admission>(core::unmerged(*gang.admission, *gang.shed));
-  }
-  ++gang.admissions;
-  gang.theirs = false;
-  gang.reason = core::Reason::kNone;
-  gang.message.clear();
-  std::erase_if(gang.broken, [](const core::BrokenHost& each) { return each.lost; });
-  gang.lost_since = INT64_MIN;
+  live::replace_hosts(gang, replacement, now);
   if (gangs_.awaits_orders() && !gang.stored) live::settle_slots(gang);
-  if (second_pass) {
-    gang.since = now;
-  } else {
-    gang.moves = replacement.moves;
-  }
 }
 
 void EngineFeed::set_reason(const std::string& key, core::Reason reason, const std::string& message,

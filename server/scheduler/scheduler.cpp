@@ -10,7 +10,7 @@
 #include "ingest/fields/object_header.h"
 #include "ingest/reader/load_settings.h"
 #include "model/codec/record_text.h"
-#include "server/objects/gang_orders.h"
+#include "server/objects/gang_life.h"
 #include "server/scheduler/evictions.h"
 #include "server/scheduler/row_bodies.h"
 

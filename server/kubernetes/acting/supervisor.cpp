@@ -8,6 +8,7 @@
 #include "server/kubernetes/acting/suspect_nodes.h"
 #include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/reading/admission_record.h"
+#include "server/objects/gang_life.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -163,7 +164,7 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   condition.keeps_pods = condition.keeps_pods || gang.facts.protection == core::Protection::kFull ||
                          std::any_of(budgets.begin(), budgets.end(),
                                      std::bind_front(forbids_stop, std::cref(mirror_)));
-  condition.will_preempt = gang.reason == core::Reason::kPatience;
+  condition.will_preempt = live::will_preempt_for_repair(gang);
   condition.awaits_victims =
       gang.promise && gang.promise->repairs && !gang.promise->waits_for.empty();
   std::optional<core::GangOrder> order = revision(gang, admitted_facts(gang, condition), is_whole);
