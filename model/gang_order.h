@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// GangOrder: what the Kubernetes connector tells the scheduler about one gang. A value; the journal
-// stores it. Times are nanoseconds since the epoch.
+// Order: what the Kubernetes connector tells the scheduler. It is a value, and the journal stores
+// it. Times are nanoseconds since the epoch.
 #pragma once
 
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "model/assignment.h"
@@ -50,19 +51,34 @@ struct GangOrder {
   bool evicting = false, started = false, active = true;
   std::optional<AdmittedTerms> terms = {};
   std::optional<GangFacts> facts = {};  // Any order may carry them.
-
-  /// An order with the ledger of an earlier leader concerns no single gang.
-  std::shared_ptr<const UseRecord> use = {};
-  /// With kAdopt, this is WorkloadState::lost_node. For a Workload of Kueue, it says that the
-  /// unhealthy nodes of its status must still be replaced.
-  bool lost_node = false;
+  bool lost_node = false;               // kAdopt
   std::optional<WorkloadCheck> check = {};
-  std::vector<BudgetCount> budget_counts = {};  // An order with these concerns no single gang.
 };
 
-inline GangOrder order_with(const BudgetCounts& counts) {
-  GangOrder order;
-  for (const auto& [name, allowed] : counts) order.budget_counts.push_back({name, allowed});
+/// The gang of a delegated Workload holds exactly what that shows, which may be nothing.
+struct TakeBack {
+  std::string workload = {}, uid = {};  // These three are as in a GangOrder.
+  std::int64_t admissions = 0;
+  std::shared_ptr<const Admission> admission = {};
+  bool has_unhealthy_nodes = false;  // Those of its status must still be replaced.
+  std::int64_t requeue_at = INT64_MIN;
+};
+
+/// The ledger of an earlier leader.
+struct InheritedUse {
+  std::shared_ptr<const UseRecord> use;
+};
+
+/// It has at least one count.
+struct BudgetChanges {
+  std::vector<BudgetCount> counts;
+};
+
+using Order = std::variant<GangOrder, TakeBack, InheritedUse, BudgetChanges>;
+
+inline BudgetChanges order_with(const BudgetCounts& counts) {
+  BudgetChanges order;
+  for (const auto& [name, allowed] : counts) order.counts.push_back({name, allowed});
   return order;
 }
 

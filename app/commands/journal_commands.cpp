@@ -77,8 +77,11 @@ std::string subject_of(const server::Row& row) {
     return gang->workload->key() + " " + api::state_of(*gang) + " " +
            (gang->waits() ? std::string(core::reason_name(gang->reason)) : api::places_of(*gang));
   }
-  if (row.kind == "order")
-    return server::read_order_row(row.body).value_or(core::GangOrder()).workload;
+  if (row.kind == "order") {
+    const core::Order order = server::read_order_row(row.body, {}).value_or(core::Order());
+    const auto* of_gang = std::get_if<core::GangOrder>(&order);
+    return of_gang != nullptr ? of_gang->workload : "";
+  }
   if (row.kind == "settings") return "profile " + server::Setup::of_row(row.body).profile;
   return row.kind == "end" || row.kind == "effect-acked" ? only_value(row) : "";
 }

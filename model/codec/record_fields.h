@@ -123,14 +123,19 @@ inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("active", &GangOrder::active, true), field("admission", &GangOrder::admission),
     field("admissions", &GangOrder::admissions),
     field("admittedAt", &GangOrder::admitted_at, INT64_MIN), field("avoid", &GangOrder::avoid),
-    field("budgetCounts", &GangOrder::budget_counts), field("check", &GangOrder::check),
-    field("evicting", &GangOrder::evicting), field("facts", &GangOrder::facts),
-    field("lostNode", &GangOrder::lost_node), field("promise", &GangOrder::promise),
-    field("reason", &GangOrder::reason), field("requeueAt", &GangOrder::requeue_at, INT64_MIN),
-    field("requeues", &GangOrder::requeues), field("shed", &GangOrder::shed),
-    field("started", &GangOrder::started), field("terms", &GangOrder::terms),
-    field("uid", &GangOrder::uid), field("use", &GangOrder::use), field("what", &GangOrder::what),
-    field("workload", &GangOrder::workload));
+    field("check", &GangOrder::check), field("evicting", &GangOrder::evicting),
+    field("facts", &GangOrder::facts), field("lostNode", &GangOrder::lost_node),
+    field("promise", &GangOrder::promise), field("reason", &GangOrder::reason),
+    field("requeueAt", &GangOrder::requeue_at, INT64_MIN), field("requeues", &GangOrder::requeues),
+    field("shed", &GangOrder::shed), field("started", &GangOrder::started),
+    field("terms", &GangOrder::terms), field("uid", &GangOrder::uid),
+    field("what", &GangOrder::what), field("workload", &GangOrder::workload));
+template <>
+inline constexpr auto kFields<InheritedUse> = fields<InheritedUse>(field("use",
+                                                                         &InheritedUse::use));
+template <>
+inline constexpr auto kFields<BudgetChanges> = fields<BudgetChanges>(field("budgetCounts",
+                                                                           &BudgetChanges::counts));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
     field("anew", &StoredObject::anew), field("apiVersion", &StoredObject::api_version),

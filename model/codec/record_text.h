@@ -20,10 +20,10 @@ namespace tessera::core {
 void append_decisions_text(const CycleRecord& record, std::string& text);
 
 /// The text of an Input, Workload, Admission, PodRecord,
-/// WorkloadState, StoredObject, GangOrder, UseRecord.
+/// WorkloadState, StoredObject, UseRecord, GangOrder, InheritedUse, BudgetChanges.
 template <class T>
 std::string text_of_value(const T& value);
-/// Takes one of the last four off the front of a text that this program wrote. False:
+/// Takes one of the last six off the front of a text that this program wrote. False:
 /// it is none.
 template <class T>
 bool read_value(std::string_view& text, T& out);

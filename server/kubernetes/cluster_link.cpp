@@ -66,7 +66,7 @@ class ClusterLink::Parts : public SchedulerPort {
              std::function<void(server::Results)> done) override {
     service_.write(std::move(writes), bytes, std::move(done));
   }
-  void order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+  void order(std::vector<core::Order> orders, std::optional<server::Visibility> lead,
              std::function<void(bool)> done) override {
     service_.order(std::move(orders), std::move(lead), std::move(done));
   }

@@ -61,9 +61,7 @@ class Connector::State : public Mirror::Listener {
   void on_budget_counts(const std::string& namespace_name,
                         std::vector<core::BudgetCount> changes) override {
     if (phase_ < Phase::kAdopting) return;
-    core::GangOrder order;
-    order.budget_counts = std::move(changes);
-    feed_.order({std::move(order)}, std::nullopt, [] {});
+    feed_.order({core::BudgetChanges{std::move(changes)}}, std::nullopt, [] {});
     gangs_.note_budget_count(namespace_name);
   }
   void on_record(const Name& name, bool admits) override {
@@ -232,10 +230,10 @@ class Connector::State : public Mirror::Listener {
     phase_ = Phase::kAdopting;
     stand_ins_.add(gangs_.all(), sources_.unavailable());
     send_earlier_use();
-    std::vector<core::GangOrder> orders =
+    std::vector<core::Order> orders =
         adoptions(mirror_, gangs_.all(), gangs_.profile(), ports_.runtime.wall_time());
     if (!mirror_.budget_counts().empty())
-      orders.push_back(core::order_with(mirror_.budget_counts()));
+      orders.emplace_back(core::order_with(mirror_.budget_counts()));
     feed_.order(std::move(orders), visibility_ = visibility(), [this] {
       phase_ = Phase::kLeading;
       gangs_.lead(term_);
@@ -250,9 +248,8 @@ class Connector::State : public Mirror::Listener {
 
   void send_earlier_use() {
     if (!earlier_use_) return;
-    core::GangOrder order;
-    order.use = std::exchange(earlier_use_, nullptr);
-    feed_.order({std::move(order)}, std::nullopt, [this] { use_store_.note_inherited(); });
+    feed_.order({core::InheritedUse{std::exchange(earlier_use_, nullptr)}}, std::nullopt,
+                [this] { use_store_.note_inherited(); });
   }
 
   void win(std::int64_t term) {

@@ -170,8 +170,9 @@ void adopt(core::WorkloadState& gang, const core::GangOrder& record, std::int64_
   hold_slots(gang, record.admission, record.shed);
 }
 
-/// The gang drops a decision that its Workload does not show, and will not.
-void take_back(core::WorkloadState& gang, const core::GangOrder& order, std::int64_t now) {
+void take_back(core::WorkloadState& gang, const core::TakeBack& order, std::int64_t now) {
+  // The engine hears of a gang whose workload is another object.
+  gang.workload = std::make_shared<core::Workload>(*gang.workload);
   const std::int64_t since = gang.since, lost_since = gang.lost_since;
   release(gang, now);
   forget_eviction(gang);
@@ -180,7 +181,7 @@ void take_back(core::WorkloadState& gang, const core::GangOrder& order, std::int
   if (!order.admission) return;
   gang.theirs = true;
   gang.since = since;
-  if (!order.lost_node) return;
+  if (!order.has_unhealthy_nodes) return;
   gang.lost_since = lost_since;
   take_unhealthy_nodes(gang, *gang.workload, now);
 }

@@ -29,7 +29,8 @@ void admit(core::WorkloadState& gang, const core::Admitted& admitted, std::int64
 void accept(core::WorkloadState& gang, const core::WorkloadStatus& shown, std::int64_t now);
 /// The gang continues where an earlier leader has left it.
 void adopt(core::WorkloadState& gang, const core::GangOrder& record, std::int64_t now);
-void take_back(core::WorkloadState& gang, const core::GangOrder& order, std::int64_t now);
+/// The gang drops a decision that its Workload does not show, and will not.
+void take_back(core::WorkloadState& gang, const core::TakeBack& order, std::int64_t now);
 /// The workload slice gets what the other gang holds, and that one finishes.
 void succeed(core::WorkloadState& slice, core::WorkloadState& replaced, std::int64_t now);
 

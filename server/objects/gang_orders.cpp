@@ -8,8 +8,7 @@ namespace tessera::live {
 using OrderKind = core::GangOrder::What;
 
 bool applies_to(const core::GangOrder& order, const core::WorkloadState& gang) {
-  if (gang.workload->uid != order.uid || gang.admissions != order.admissions || gang.finished())
-    return false;
+  if (gang.stored || !is_current(order, gang)) return false;
   if (order.what != OrderKind::kRevise && order.what != OrderKind::kCancel) return true;
   return gang.admission && gang.evicting == order.evicting && !gang.stopped;
 }
@@ -17,7 +16,6 @@ bool applies_to(const core::GangOrder& order, const core::WorkloadState& gang) {
 void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::int64_t now) {
   // The engine hears of a gang whose workload is another object.
   gang.workload = std::make_shared<core::Workload>(*gang.workload);
-  if (gang.stored) return take_back(gang, order, now);
   if (order.facts) gang.facts = *order.facts;
   switch (order.what) {
     case OrderKind::kAdopt:

@@ -8,6 +8,10 @@
 namespace tessera::live {
 
 /// Returns false if the order was made for another gang or another admission.
+bool is_current(const auto& order, const core::WorkloadState& gang) {
+  return gang.workload->uid == order.uid && gang.admissions == order.admissions && !gang.finished();
+}
+/// Returns true if the order is current, and the gang is still in the phase that it was made for.
 bool applies_to(const core::GangOrder& order, const core::WorkloadState& gang);
 void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::int64_t now);
 

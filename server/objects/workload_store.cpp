@@ -268,6 +268,14 @@ bool WorkloadStore::take(const core::GangOrder& order, std::int64_t now) {
   return true;
 }
 
+bool WorkloadStore::take(const core::TakeBack& order, std::int64_t now) {
+  const GangPtr old = find(order.workload);
+  if (!old || !is_current(order, *old)) return false;
+  due_.insert(order.workload);
+  take_back(edit(order.workload), order, now);
+  return true;
+}
+
 void WorkloadStore::await_acknowledgements(bool awaits) {
   awaits_acknowledgements_ = awaits;
   if (awaits) return;

@@ -94,6 +94,7 @@ class WorkloadStore {
   void follow_pods(const Nodes& nodes);
   /// Does what the order says, but for the eviction. False: the order is void.
   bool take(const core::GangOrder& order, std::int64_t now);
+  bool take(const core::TakeBack& order, std::int64_t now);
   bool has_pods(const std::string& key) const { return pods_.contains(key); }
 
   /// Whether an eviction ends only when its effect is acknowledged. False forgets the open ones.

@@ -92,11 +92,34 @@ Result<core::WorkloadState> read_gang_row(std::string_view body) {
   return gang;
 }
 
-Result<core::GangOrder> read_order_row(std::string_view body) {
-  Result<core::GangOrder> order;
-  if (!core::read_value(body, *order) || !body.empty())
-    return fail(ErrorCode::kInternal, "it holds no order");
-  return order;
+std::string order_row_text(const core::Order& order) {
+  if (const auto* back = std::get_if<core::TakeBack>(&order))
+    return core::text_of_value(core::GangOrder{.workload = back->workload,
+                                               .uid = back->uid,
+                                               .admissions = back->admissions,
+                                               .requeue_at = back->requeue_at,
+                                               .admission = back->admission,
+                                               .lost_node = back->has_unhealthy_nodes});
+  if (const auto* use = std::get_if<core::InheritedUse>(&order)) return core::text_of_value(*use);
+  const auto* budgets = std::get_if<core::BudgetChanges>(&order);
+  return budgets != nullptr ? core::text_of_value(*budgets)
+                            : core::text_of_value(std::get<core::GangOrder>(order));
+}
+
+Result<core::Order> read_order_row(std::string_view body, const live::WorkloadStore& gangs) {
+  const auto is_text_of = [body](auto& order) {
+    std::string_view rest = body;
+    return core::read_value(rest, order) && rest.empty();
+  };
+  if (core::GangOrder order; is_text_of(order)) {
+    const live::GangPtr gang = gangs.find(order.workload);
+    if (!gang || !gang->stored) return order;
+    return core::TakeBack{order.workload,  order.uid,       order.admissions,
+                          order.admission, order.lost_node, order.requeue_at};
+  }
+  if (core::InheritedUse order; is_text_of(order) && order.use) return order;
+  if (core::BudgetChanges order; is_text_of(order)) return order;
+  return fail(ErrorCode::kInternal, "it holds no order");
 }
 
 Result<core::UseRecord> read_use_row(std::string_view body) {

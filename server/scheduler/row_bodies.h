@@ -30,7 +30,9 @@ Result<ObjectRow> read_object_row(const Row& row);
 bool holds_object(const Row& row);
 bool holds_gang(const Row& row);
 Result<core::WorkloadState> read_gang_row(std::string_view body);
-Result<core::GangOrder> read_order_row(std::string_view body);
+std::string order_row_text(const core::Order& order);
+/// A TakeBack is stored as a GangOrder, so only its gang shows which of the two a row is.
+Result<core::Order> read_order_row(std::string_view body, const live::WorkloadStore& gangs);
 Result<core::UseRecord> read_use_row(std::string_view body);
 /// Of a body with one key.
 std::string only_value(const Row& row);

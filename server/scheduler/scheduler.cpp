@@ -175,9 +175,9 @@ void Scheduler::acknowledge(std::uint64_t effect, std::int64_t now, bool rejecte
   if (const auto done = close_effect(effect, rejected)) add_row("effect-acked", done->text());
 }
 
-void Scheduler::order(const core::GangOrder& order, std::int64_t now) {
+void Scheduler::order(const core::Order& order, std::int64_t now) {
   now_ = std::max(now_, now);
-  if (follow(order)) add_row("order", core::text_of_value(order));
+  if (follow(order)) add_row("order", order_row_text(order));
 }
 
 /// The connector may repeat an order, but the earlier use must be added only once.
@@ -201,12 +201,15 @@ void Scheduler::take_budget_counts(const std::vector<core::BudgetCount>& changes
   has_new_budget_counts_ = true;
 }
 
-bool Scheduler::follow(const core::GangOrder& order) {
-  if (order.use) return inherit(*order.use);
-  if (!order.budget_counts.empty()) {
-    take_budget_counts(order.budget_counts);
+bool Scheduler::follow(const core::Order& any) {
+  if (const auto* earlier = std::get_if<core::InheritedUse>(&any)) return inherit(*earlier->use);
+  if (const auto* back = std::get_if<core::TakeBack>(&any))
+    return objects_.gangs().take(*back, now_);
+  if (const auto* budgets = std::get_if<core::BudgetChanges>(&any)) {
+    take_budget_counts(budgets->counts);
     return true;
   }
+  const auto& order = std::get<core::GangOrder>(any);
   if (!objects_.take(order, now_)) return false;
   if (order.what == core::GangOrder::What::kEvict)
     ordered_[order.workload] = {order.reason, order.requeue_at};
@@ -528,7 +531,7 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
   } else if (row.kind == "advance") {
     apply_advance(row);
   } else if (row.kind == "order") {
-    return read_order_row(row.body).map([&](const core::GangOrder& each) { follow(each); });
+    return read_order_row(row.body, gangs).map([&](const core::Order& each) { follow(each); });
   } else if (!holds_object(row) || !read.object) {
     return fail(ErrorCode::kInternal, "it holds no object");
   } else if (of_snapshot) {

@@ -60,7 +60,7 @@ class Scheduler {
   /// deactivated.
   void acknowledge(std::uint64_t effect, std::int64_t now, bool rejected = false);
   /// It takes effect with the next settle().
-  void order(const core::GangOrder& order, std::int64_t now);
+  void order(const core::Order& order, std::int64_t now);
   /// Deletes Workloads that finished `retain` ago, and the oldest beyond `most`.
   void expire(std::int64_t now, std::int64_t retain, std::size_t most);
   /// Decides on the writes so far as one instant, and fires deadlines. Unless `all`, the pods of a
@@ -90,7 +90,7 @@ class Scheduler {
   void run_engine(live::Derived& derived, const EngineFeed::Turn& turn);
   std::int64_t engine_deadline() const;
   void note_pods(live::Derived& derived);
-  bool follow(const core::GangOrder& order);
+  bool follow(const core::Order& order);
   bool inherit(const core::UseRecord& earlier);
   void take_budget_counts(const std::vector<core::BudgetCount>& changes);
   EngineSetup engine_setup() const;

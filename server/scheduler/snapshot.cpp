@@ -52,7 +52,7 @@ Rows Snapshot::next(std::size_t bytes, bool packs) {
   const std::size_t first_gang = 1 + entries.size(), first_effect = first_gang + gangs.size(),
                     use_row = first_effect + effects.size(),
                     budget_row = use_row + (use.entries.empty() ? 0 : 1),
-                    end = budget_row + (budgets.budget_counts.empty() ? 0 : 1);
+                    end = budget_row + (budgets.counts.empty() ? 0 : 1);
   for (std::size_t size = 0; size < bytes && given <= end; ++given) {
     Row& row = rows.emplace_back(Row{head.seq, head.cycle, head.time, "", ""});
     if (given == 0) {

@@ -45,10 +45,10 @@ void Intake::write(std::vector<api::Write> writes, std::function<void(Results)> 
       {scheduler_->write(std::move(writes), now, bounds_of(settings_)), std::move(done)});
 }
 
-void Intake::order(const std::vector<core::GangOrder>& orders,
-                   const std::optional<Visibility>& lead, std::int64_t now) {
+void Intake::order(const std::vector<core::Order>& orders, const std::optional<Visibility>& lead,
+                   std::int64_t now) {
   scheduler_->end_loading(now);
-  for (const core::GangOrder& each : orders) scheduler_->order(each, now);
+  for (const core::Order& each : orders) scheduler_->order(each, now);
   if (!lead) return;
   Setup setup = scheduler_->setup();
   setup.role = ClusterRole::kLeader;

@@ -49,7 +49,7 @@ class Intake {
   std::size_t open_effects() const { return scheduler_->open_effects(); }
   std::int64_t next_deadline() const { return scheduler_->next_deadline(); }
   /// As Service::order(). The first call, even without orders, says that the cluster is loaded.
-  void order(const std::vector<core::GangOrder>& orders, const std::optional<Visibility>& lead,
+  void order(const std::vector<core::Order>& orders, const std::optional<Visibility>& lead,
              std::int64_t now);
   /// `done` gets the state at the end of this turn; null if that is not durable.
   void take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done);

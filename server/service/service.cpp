@@ -171,7 +171,7 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
   });
 }
 
-void Service::order(std::vector<core::GangOrder> orders, std::optional<Visibility> lead,
+void Service::order(std::vector<core::Order> orders, std::optional<Visibility> lead,
                     std::function<void(bool)> done) {
   state_->intake_.in_turn([&clock = state_->shared_.clock, orders = std::move(orders),
                            lead = std::move(lead), done = std::move(done)](Intake& intake) {

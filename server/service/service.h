@@ -36,7 +36,7 @@ class Service {
   void write(std::vector<api::Write> writes, std::size_t bytes, std::function<void(Results)> done);
   /// For the Kubernetes connector. With `lead`, a standby begins to place gangs after the orders.
   /// `done` gets false if the journal could not be written.
-  void order(std::vector<core::GangOrder> orders, std::optional<Visibility> lead,
+  void order(std::vector<core::Order> orders, std::optional<Visibility> lead,
              std::function<void(bool)> done);
 
   /// Returns when they are in force.

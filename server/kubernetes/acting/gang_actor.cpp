@@ -25,6 +25,13 @@ bool is_reduction(const core::GangOrder& order, const core::WorkloadState& gang)
       [](const auto& old, const auto& now) { return !core::exceeds(old.usage, now.usage); });
 }
 
+auto addressed_to(const core::WorkloadState& gang, auto order) {
+  order.workload = gang.workload->key();
+  order.uid = gang.workload->uid;
+  order.admissions = gang.admissions;
+  return order;
+}
+
 }  // namespace
 
 GangActor::GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited,
@@ -158,7 +165,7 @@ void GangActor::follow_workload() {
     kueue_record_ = std::make_unique<KueueRecord>(shared_, *calls_, confirmation_);
   KueueRecord::Outcome outcome = kueue_record_->reconcile(*gang_);
   if (outcome.needs_room) shared_.blocked.emplace(record_.name().key(), this);
-  if (outcome.order) order(*std::move(outcome.order));
+  if (outcome.order) send(addressed_to(*gang_, *std::move(outcome.order)));
   if (outcome.is_idle) retire();
 }
 
@@ -430,9 +437,7 @@ void GangActor::carry_out(Directive directive) {
 
 void GangActor::order(core::GangOrder order) {
   using enum core::GangOrder::What;
-  order.workload = gang_->workload->key();
-  order.uid = gang_->workload->uid;
-  order.admissions = gang_->admissions;
+  order = addressed_to(*gang_, std::move(order));
   if (order.what != kAdopt) order.evicting = gang_->evicting;
   if (order.what == kEvict)
     server::write_log(server::LogLevel::kDebug,
@@ -482,7 +487,7 @@ void GangActor::record_reduction() {
     send(std::move(std::exchange(reduction_, nullptr)->order));
 }
 
-void GangActor::send(core::GangOrder order) {
+void GangActor::send(core::Order order) {
   ordering_ = true;
   shared_.feed.order({std::move(order)}, std::nullopt, calls_->in_actor([this] {
     ordering_ = false;

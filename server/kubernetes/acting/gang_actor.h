@@ -79,7 +79,7 @@ class GangActor {
   void order(core::GangOrder order);
   void begin_reduction(core::GangOrder order);
   void record_reduction();
-  void send(core::GangOrder order);
+  void send(core::Order order);
   void announce(std::string reason, std::string note, bool warning);
   void tell(const GangStatus& status);
   const Members& members() const { return shared_.mirror.members(gang_->workload->uid); }

@@ -11,11 +11,12 @@ constexpr const char* kStatusPurpose = "status";
 constexpr int kDenialsBeforePause = 3;
 
 /// Returns the order by which the gang holds exactly what its Workload shows.
-core::GangOrder taking_back(const KueueWorkload& workload) {
-  core::GangOrder order;
+core::TakeBack taking_back(const KueueWorkload& workload) {
+  core::TakeBack order;
   order.admission = admission_of(workload);
   // These nodes must still be replaced, although the Workload will not change again.
-  order.lost_node = workload.has_unhealthy_nodes && workload.delegated && !workload.evicted;
+  order.has_unhealthy_nodes =
+      workload.has_unhealthy_nodes && workload.delegated && !workload.evicted;
   return order;
 }
 
@@ -48,7 +49,7 @@ KueueRecord::Order KueueRecord::decide(const core::WorkloadState& gang,
   if (differs && denials_ >= kDenialsBeforePause) {
     tell(gang, workload, GangStatus::of(RecordPhase::kWaiting, core::Reason::kInvalid, denial_));
     denials_ = 0;
-    core::GangOrder order = taking_back(workload);
+    core::TakeBack order = taking_back(workload);
     if (!workload.holds) order.requeue_at = shared_.runtime.wall_time() + 60 * kSecond;
     return order;
   }
@@ -94,7 +95,7 @@ void KueueRecord::wait(const core::WorkloadState& gang, const KueueWorkload& wor
 /// Unless room is held for the preemptor, the gang could take it again at once, and without end.
 KueueRecord::Order KueueRecord::withdraw(const KueueWorkload& workload) {
   constexpr int kMostDoublings = 10;
-  core::GangOrder order = taking_back(workload);
+  core::TakeBack order = taking_back(workload);
   if (withdrawals_ > 0) order.requeue_at = shared_.runtime.wall_time() + (kSecond << withdrawals_);
   withdrawals_ = std::min(withdrawals_ + 1, kMostDoublings);
   return order;

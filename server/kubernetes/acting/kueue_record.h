@@ -21,14 +21,14 @@ class KueueRecord {
       : shared_(shared), calls_(calls), confirmation_(confirmation) {}
 
   struct Outcome {
-    std::optional<core::GangOrder> order = {};
+    std::optional<core::TakeBack> order = {};
     bool needs_room = false;  // A pod waits for room on its node.
     bool is_idle = false;
   };
   Outcome reconcile(const core::WorkloadState& gang);
 
  private:
-  using Order = std::optional<core::GangOrder>;
+  using Order = std::optional<core::TakeBack>;
 
   Order decide(const core::WorkloadState& gang, const KueueWorkload& workload);
   void wait(const core::WorkloadState& gang, const KueueWorkload& workload);

@@ -70,7 +70,7 @@ bool awaits_pods(const Mirror& mirror, const core::WorkloadState& gang,
 
 void adopt_from_predecessors(const Mirror& mirror,
                              const std::unordered_map<std::string, live::GangPtr>& gangs,
-                             std::vector<core::GangOrder>& orders) {
+                             std::vector<core::Order>& orders) {
   const auto was_started = [](const auto& each) {
     return each.second->of_predecessor && each.second->runs();
   };
@@ -85,7 +85,7 @@ void adopt_from_predecessors(const Mirror& mirror,
   }
   for (const auto& [key, gang] : found) {
     SlotTracker slots(mirror);
-    if (auto order = adoption_of_pods(mirror, *gang, slots)) orders.push_back(*std::move(order));
+    if (auto order = adoption_of_pods(mirror, *gang, slots)) orders.emplace_back(*std::move(order));
   }
 }
 
@@ -123,9 +123,9 @@ std::optional<core::GangOrder> adoption_of_pods(const Mirror& mirror,
   return order;
 }
 
-std::vector<core::GangOrder> adoptions(const Mirror& mirror,
-                                       const std::unordered_map<std::string, live::GangPtr>& gangs,
-                                       const config::Profile& profile, std::int64_t now) {
+std::vector<core::Order> adoptions(const Mirror& mirror,
+                                   const std::unordered_map<std::string, live::GangPtr>& gangs,
+                                   const config::Profile& profile, std::int64_t now) {
   std::vector<std::tuple<bool, std::int64_t, std::string>> order;  // released, term, key
   for (const auto& [key, record] : mirror.records()) {
     const auto gang = gangs.find(key);
@@ -138,12 +138,13 @@ std::vector<core::GangOrder> adoptions(const Mirror& mirror,
   std::sort(order.rbegin(), order.rend());
   std::int64_t last_term = 0;
   for (const auto& [key, record] : mirror.records()) last_term = std::max(last_term, record.term);
-  std::vector<core::GangOrder> orders;
+  std::vector<core::Order> orders;
   Booked booked;
   for (const auto& [released, term, key] : order) {
     core::WorkloadState gang = *gangs.at(key);
     const Members& members = mirror.members(gang.workload->uid);
-    core::GangOrder& adoption = orders.emplace_back(adoption_of(mirror.records().at(key), gang));
+    auto& adoption =
+        std::get<core::GangOrder>(orders.emplace_back(adoption_of(mirror.records().at(key), gang)));
     if (adoption.admission && gang.workload->is_made_of_pods()) {
       const auto restored = std::make_shared<core::Workload>(*gang.workload);
       live::restore_pod_sets(*restored, *adoption.admission);

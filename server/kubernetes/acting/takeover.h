@@ -16,9 +16,9 @@ namespace tessera::kubernetes {
 /// the others by descending term. One of the others that no longer fits, or is not of the last
 /// term, is evicted. A gang without a record is adopted if Kueue or KAI has started its pods.
 /// `gangs`: by the key of their records.
-std::vector<core::GangOrder> adoptions(const Mirror& mirror,
-                                       const std::unordered_map<std::string, live::GangPtr>& gangs,
-                                       const config::Profile& profile, std::int64_t now);
+std::vector<core::Order> adoptions(const Mirror& mirror,
+                                   const std::unordered_map<std::string, live::GangPtr>& gangs,
+                                   const config::Profile& profile, std::int64_t now);
 
 /// Returns the order that makes an admission of the pods that run, or nothing if none can be made.
 std::optional<core::GangOrder> adoption_of_pods(const Mirror& mirror,

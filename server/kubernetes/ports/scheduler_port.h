@@ -31,7 +31,7 @@ class SchedulerPort {
   // Service describes these three.
   virtual void write(std::vector<api::Write> writes, std::size_t bytes,
                      std::function<void(server::Results)> done) = 0;
-  virtual void order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+  virtual void order(std::vector<core::Order> orders, std::optional<server::Visibility> lead,
                      std::function<void(bool)> done) = 0;
   virtual void summarize(std::set<std::string> keys, std::function<void(Texts)> done) = 0;
 };

@@ -59,7 +59,7 @@ void Feed::add(const std::string& key, api::Write write, Urgency urgency) {
   plan(0);
 }
 
-void Feed::order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+void Feed::order(std::vector<core::Order> orders, std::optional<server::Visibility> lead,
                  std::function<void()> done) {
   orders_.push_back({std::move(orders), std::move(lead), std::move(done)});
   urgent_ = true;
@@ -154,7 +154,7 @@ void Feed::retry_refused() {
 
 void Feed::send_orders(std::vector<Orders> all) {
   const bool only_waits = std::all_of(all.begin(), all.end(), std::mem_fn(&Orders::only_waits));
-  std::vector<core::GangOrder> orders;
+  std::vector<core::Order> orders;
   std::optional<server::Visibility> lead;
   for (const Orders& each : all) {
     orders.insert(orders.end(), each.orders.begin(), each.orders.end());

@@ -48,7 +48,7 @@ class Feed {
   /// Only the names of `manifest` count.
   void erase(const std::string& key, live::Manifest manifest, Urgency urgency);
   /// `done` is called when the scheduler has acted, after the commit has been posted to the actor.
-  void order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+  void order(std::vector<core::Order> orders, std::optional<server::Visibility> lead,
              std::function<void()> done);
   /// Calls `done` when the scheduler has taken all that was put so far, which may be at once.
   void after_pending(std::function<void()> done);
@@ -61,7 +61,7 @@ class Feed {
 
  private:
   struct Orders {
-    std::vector<core::GangOrder> orders;
+    std::vector<core::Order> orders;
     std::optional<server::Visibility> lead;
     std::function<void()> done;
     bool only_waits = false;  // The scheduler does not hear of it.

@@ -166,25 +166,32 @@ void Replica::write(std::vector<api::Write> writes, std::size_t,
 }
 
 /// Gives each gang a budget of its own, which allows as much as the shared one.
-void Replica::split_budgets(std::vector<core::GangOrder>& orders) {
-  for (core::GangOrder& order : orders) {
-    for (const core::BudgetCount& each : order.budget_counts) core::set_count(each, budget_counts_);
-    if (!order.facts) continue;
-    for (core::BudgetUse& each : order.facts->budgets)
-      own_budgets_.insert(each.name += " of " + order.workload);
+void Replica::split_budgets(std::vector<core::Order>& orders) {
+  for (core::Order& any : orders) {
+    if (const auto* budgets = std::get_if<core::BudgetChanges>(&any)) {
+      for (const core::BudgetCount& each : budgets->counts) core::set_count(each, budget_counts_);
+    }
+    auto* order = std::get_if<core::GangOrder>(&any);
+    if (order == nullptr || !order->facts) continue;
+    for (core::BudgetUse& each : order->facts->budgets)
+      own_budgets_.insert(each.name += " of " + order->workload);
   }
   core::BudgetCounts counts;
   for (const std::string& name : own_budgets_)
     counts[name] = core::count_of(budget_counts_, name.substr(0, name.find(' ')));
-  if (!counts.empty()) orders.push_back(core::order_with(counts));
+  if (!counts.empty()) orders.emplace_back(core::order_with(counts));
 }
 
-void Replica::order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+void Replica::order(std::vector<core::Order> orders, std::optional<server::Visibility> lead,
                     std::function<void(bool)> done) {
-  if (network_.bug == PlantedBug::kNoAdoption)
-    std::erase_if(orders,
-                  [](const auto& each) { return each.what == core::GangOrder::What::kAdopt; });
-  for (core::GangOrder& each : orders) plant(network_.bug, each);
+  std::erase_if(orders, [this](const core::Order& any) {
+    const auto* order = std::get_if<core::GangOrder>(&any);
+    return network_.bug == PlantedBug::kNoAdoption && order != nullptr &&
+           order->what == core::GangOrder::What::kAdopt;
+  });
+  for (core::Order& any : orders) {
+    if (auto* order = std::get_if<core::GangOrder>(&any)) plant(network_.bug, *order);
+  }
   if (network_.bug == PlantedBug::kWholeBudget) split_budgets(orders);
   if (lead) check_takeover();
   network_.orders += std::ssize(orders);

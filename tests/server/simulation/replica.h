@@ -49,13 +49,13 @@ class Replica final : private kubernetes::SchedulerPort {
   std::string trouble() override { return writable_ ? "" : "the journal cannot be written"; }
   void write(std::vector<api::Write> writes, std::size_t bytes,
              std::function<void(server::Results)> done) override;
-  void order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+  void order(std::vector<core::Order> orders, std::optional<server::Visibility> lead,
              std::function<void(bool)> done) override;
   /// The explaining engine takes part in no decision, so it is left out.
   void summarize(std::set<std::string>, std::function<void(Texts)> done) override { done({}); }
 
   void note_lease(const Json& before, const Json& after);
-  void split_budgets(std::vector<core::GangOrder>& orders);
+  void split_budgets(std::vector<core::Order>& orders);
   void check_takeover();
   void tick();
   void end_turn();

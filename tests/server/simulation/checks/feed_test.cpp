@@ -22,7 +22,7 @@ struct Feeding : testing::Test, kubernetes::SchedulerPort {
       done(std::vector<api::Answer<api::Written>>(size));
     });
   }
-  void order(std::vector<core::GangOrder>, std::optional<server::Visibility>,
+  void order(std::vector<core::Order>, std::optional<server::Visibility>,
              std::function<void(bool)> done) override {
     written_before_order = written;
     done(true);

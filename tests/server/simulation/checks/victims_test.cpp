@@ -213,7 +213,7 @@ TEST_F(Victims, APodThatBecomesUnreadyChangesNoOtherGangUnderItsBudget) {
   int counts = 0;
   for (auto row = leader.journal().begin() + before; row != leader.journal().end(); ++row) {
     if (row->kind == "decision") gangs.insert(server::read_gang_row(row->body)->workload->key());
-    if (row->kind == "order" && !server::read_order_row(row->body)->budget_counts.empty()) ++counts;
+    counts += row->kind == "order" && row->body.starts_with(R"({"budgetCounts":)") ? 1 : 0;
   }
   EXPECT_THAT(gangs, SizeIs(1));
   EXPECT_EQ(counts, 2);
