@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "server/objects/gang_life.h"
 #include "server/service/engines.h"
 
 namespace tessera::test {
@@ -94,6 +95,10 @@ int Served::edit(const std::string& workload, const std::string& patch, bool by_
 
 void Served::settle() {
   server::Commit commit = scheduler->settle(now);
+  for (const server::ItemChange& each : commit.items) {
+    if (!each.item.gang) continue;
+    EXPECT_EQ(live::broken_invariant(*each.item.gang), "") << each.item.gang->workload->key();
+  }
   for (server::Rows* rows : {&tail, &journal})
     rows->insert(rows->end(), commit.rows.begin(), commit.rows.end());
   events.insert(events.end(), commit.events.begin(), commit.events.end());

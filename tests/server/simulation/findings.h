@@ -19,7 +19,7 @@ struct Verdict {
 };
 
 struct Findings {
-  std::string violation;  // It begins with "guarantee N", or is empty.
+  std::string violation;  // It begins with "guarantee N", "invariant" or "crash", or is empty.
   std::map<Verdict, std::int64_t> verdicts;
   std::int64_t stopped_pods = 0;
 };

@@ -29,9 +29,12 @@ void hide(std::string_view key, std::string& text) {
 }
 
 void Network::report(int guarantee, const std::string& violation) {
+  fail("guarantee " + std::to_string(guarantee) + ": " + violation);
+}
+
+void Network::fail(const std::string& violation) {
   note("VIOLATION " + violation);
-  if (findings.violation.empty())
-    findings.violation = "guarantee " + std::to_string(guarantee) + ": " + violation;
+  if (findings.violation.empty()) findings.violation = violation;
 }
 
 void Network::pass(const Verdict& verdict) {

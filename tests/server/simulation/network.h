@@ -54,6 +54,7 @@ struct Network {
     log += std::to_string(loop.now() / kMillisecond) + " " + line + "\n";
   }
   void report(int guarantee, const std::string& violation);
+  void fail(const std::string& violation);
   void pass(const Verdict& verdict);
   /// This number stays the same while Tessera is at rest.
   std::int64_t activity() const { return workload_writes + orders + pod_reads; }

@@ -5,6 +5,7 @@
 
 #include "actors/engine/local_engine.h"
 #include "model/slots.h"
+#include "server/objects/gang_life.h"
 
 namespace tessera::simulation {
 namespace {
@@ -210,6 +211,10 @@ void Replica::tick() {
 
 void Replica::end_turn() {
   server::Parcel parcel = intake_->end_turn(process_.wall_time(), server::Intake::Save::kNo);
+  for (const auto& [before, after] : parcel.commit.gangs) {
+    const std::string broken(after ? live::broken_invariant(*after) : "");
+    if (!broken.empty()) network_.fail("invariant: " + after->workload->key() + ": " + broken);
+  }
   if (parcel.commit.rows.empty() && parcel.replies.empty()) return;
   undurable_.push_back(std::move(parcel));
   process_.after(options_.least_commit_time + process_.random_up_to(20 * kMillisecond),
