@@ -106,6 +106,7 @@ std::string_view broken_invariant(const core::WorkloadState& gang) {
       {!holds || !(gang.finished() || gang.runs), "a finished or unqueued gang holds nothing"},
       {!gang.stopped || loses_pods, "only a gang that loses pods is stopped"},
       {!gang.evicting || gang.eviction, "an eviction has a reason"},
+      {!holds || gang.evicting || !gang.eviction, "an admission ends the last eviction"},
   };
   for (const auto& [is_true, invariant] : invariants) {
     if (!is_true) return invariant;
@@ -150,7 +151,10 @@ void adopt(core::WorkloadState& gang, const core::GangOrder& record, std::int64_
   gang.lost_node = record.lost_node && record.active;
   gang.requeues = record.requeues;
   gang.requeue_at = record.requeue_at;
-  if (record.admission) release(gang, now);
+  if (record.admission) {
+    release(gang, now);
+    forget_eviction(gang);
+  }
   if (record.facts) gang.facts = *record.facts;
   if (record.admitted_at > 0) gang.since = std::min(record.admitted_at, now);
   gang.promise = record.promise;
@@ -191,6 +195,7 @@ void succeed(core::WorkloadState& slice, core::WorkloadState& replaced, std::int
   if (replaced.admission) {
     hold(slice,
          std::make_shared<core::Admission>(core::cut_to(*slice.workload, *replaced.admission)));
+    forget_eviction(slice);
     slice.cluster_queue = replaced.cluster_queue;
     slice.checks = replaced.checks;
     slice.started = replaced.started;

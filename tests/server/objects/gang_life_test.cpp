@@ -91,12 +91,26 @@ TEST(GangLife, AStateThatNoTransitionMakesBreaksAnInvariant) {
       {LifePhase::kAdmitted, [](auto& gang) { gang.runs = true; }},
       {LifePhase::kAdmitted, [](auto& gang) { gang.stopped = true; }},
       {LifePhase::kAdmitted, [](auto& gang) { gang.evicting = true; }},
+      {LifePhase::kAdmitted, [](auto& gang) { gang.eviction.emplace(); }},
   };
   for (const auto& [phase, change] : cases) {
     core::WorkloadState gang = gang_in(phase);
     EXPECT_EQ(broken_invariant(gang), "");
     change(gang);
     EXPECT_NE(broken_invariant(gang), "");
+  }
+}
+
+TEST(GangLife, EachNewAdmissionEndsTheLastEviction) {
+  core::WorkloadState evicted = gang_in(LifePhase::kEvicting);
+  choose_as_victim(evicted, {"ml/high", "job/high"});
+  release(evicted, 3);
+  core::WorkloadState adopted = evicted, slice = evicted, replaced = gang_in(LifePhase::kAdmitted);
+  adopt(adopted, {.workload = {}, .uid = {}, .admission = admission_of_pods(2)}, 4);
+  succeed(slice, replaced, 4);
+  for (const core::WorkloadState& gang : {adopted, slice}) {
+    EXPECT_EQ(gang.phase(), LifePhase::kAdmitted);
+    EXPECT_FALSE(gang.eviction || gang.preempted);
   }
 }
 
