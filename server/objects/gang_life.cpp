@@ -19,6 +19,14 @@ void begin_transition(const char* name, core::WorkloadState& gang,
   if (std::count(from.begin(), from.end(), gang.phase()) == 0) gang.wrong_transition = name;
 }
 
+bool can_use_its_promise(const core::WorkloadState& gang) {
+  return !gang.promise->grows || (gang.admission && !gang.evicting);
+}
+
+void drop_useless_promise(core::WorkloadState& gang) {
+  if (gang.promise && !can_use_its_promise(gang)) gang.promise = nullptr;
+}
+
 /// Each new admission makes the orders for the previous one void.
 void hold(core::WorkloadState& gang, AdmissionPtr admission) {
   gang.admission = std::move(admission);
@@ -107,6 +115,7 @@ std::string_view broken_invariant(const core::WorkloadState& gang) {
       {!gang.stopped || loses_pods, "only a gang that loses pods is stopped"},
       {!gang.evicting || gang.eviction, "an eviction has a reason"},
       {!holds || gang.evicting || !gang.eviction, "an admission ends the last eviction"},
+      {!gang.promise || can_use_its_promise(gang), "a gang can use its promise"},
   };
   for (const auto& [is_true, invariant] : invariants) {
     if (!is_true) return invariant;
@@ -157,8 +166,7 @@ void adopt(core::WorkloadState& gang, const core::GangOrder& record, std::int64_
   }
   if (record.facts) gang.facts = *record.facts;
   if (record.admitted_at > 0) gang.since = std::min(record.admitted_at, now);
-  gang.promise = record.promise;
-  if (!record.admission) return;
+  if (!record.admission) return set_promise(gang, record.promise);
   gang.runs = false;
   forget_reason(gang);
   gang.started = record.started;
@@ -171,7 +179,9 @@ void adopt(core::WorkloadState& gang, const core::GangOrder& record, std::int64_
   if (record.terms) restore_terms(*record.terms, *record.admission, *workload);
   if (workload->is_made_of_pods()) restore_pod_sets(*workload, *record.admission);
   gang.workload = workload;
+  gang.promise = record.promise;
   hold_slots(gang, record.admission, record.shed);
+  drop_useless_promise(gang);
 }
 
 void take_back(core::WorkloadState& gang, const core::TakeBack& order, std::int64_t now) {
@@ -325,9 +335,9 @@ void end_shedding(core::WorkloadState& gang) {
 
 void begin_eviction(core::WorkloadState& gang, const core::LifeChange& change, std::int64_t now) {
   begin_transition("begin_eviction", gang, {Phase::kAdmitted, Phase::kShedding});
-  if (gang.promise && gang.promise->grows) gang.promise = nullptr;
   gang.stopped = false;
   gang.evicting = true;
+  drop_useless_promise(gang);
   gang.eviction = change.reason;
   gang.eviction_began = now;
   gang.lost_node = (gang.lost_node && gang.managed) ||
@@ -351,7 +361,7 @@ void confirm_stop(core::WorkloadState& gang) { gang.stopped = gang.evicting || g
 
 void release(core::WorkloadState& gang, std::int64_t now) {
   gang.admission = gang.shed = nullptr;
-  if (gang.promise && gang.promise->grows) gang.promise = nullptr;
+  drop_useless_promise(gang);
   gang.facts.max_exec_time = gang.facts.admitted_limit = 0;
   gang.facts.budgets.clear();
   gang.facts.repair = {};
@@ -369,6 +379,7 @@ void release(core::WorkloadState& gang, std::int64_t now) {
 
 void set_promise(core::WorkloadState& gang, std::shared_ptr<const core::Promise> promise) {
   gang.promise = std::move(promise);
+  drop_useless_promise(gang);
 }
 
 void set_unqueued(core::WorkloadState& gang, bool runs) { gang.runs = runs; }

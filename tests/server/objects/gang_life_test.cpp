@@ -17,6 +17,10 @@ AdmissionPtr admission_of_pods(std::int64_t pods) {
   return std::make_shared<core::Admission>(std::move(held));
 }
 
+std::shared_ptr<const core::Promise> promise_of_pod(bool grows) {
+  return std::make_shared<core::Promise>(core::Promise{*admission_of_pods(1), {"ml/low"}, grows});
+}
+
 /// The gang asks for four pods, and is admitted with two.
 core::WorkloadState gang_in(LifePhase phase) {
   core::Workload workload;
@@ -92,6 +96,7 @@ TEST(GangLife, AStateThatNoTransitionMakesBreaksAnInvariant) {
       {LifePhase::kAdmitted, [](auto& gang) { gang.stopped = true; }},
       {LifePhase::kAdmitted, [](auto& gang) { gang.evicting = true; }},
       {LifePhase::kAdmitted, [](auto& gang) { gang.eviction.emplace(); }},
+      {LifePhase::kEvicting, [](auto& gang) { gang.promise = promise_of_pod(true); }},
   };
   for (const auto& [phase, change] : cases) {
     core::WorkloadState gang = gang_in(phase);
@@ -111,6 +116,23 @@ TEST(GangLife, EachNewAdmissionEndsTheLastEviction) {
   for (const core::WorkloadState& gang : {adopted, slice}) {
     EXPECT_EQ(gang.phase(), LifePhase::kAdmitted);
     EXPECT_FALSE(gang.eviction || gang.preempted);
+  }
+}
+
+TEST(GangLife, AGangThatIsEvictedKeepsOnlyAPromiseToStartElsewhere) {
+  for (const bool grows : {false, true}) {
+    core::WorkloadState evicted = gang_in(LifePhase::kEvicting),
+                        adopted = gang_in(LifePhase::kWaiting);
+    set_promise(evicted, promise_of_pod(grows));
+    adopt(adopted,
+          {.workload = {},
+           .uid = {},
+           .admission = admission_of_pods(2),
+           .promise = promise_of_pod(grows),
+           .evicting = true},
+          3);
+    EXPECT_EQ(evicted.promise == nullptr, grows);
+    EXPECT_EQ(adopted.promise == nullptr, grows);
   }
 }
 
