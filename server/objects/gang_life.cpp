@@ -20,6 +20,7 @@ void begin_transition(const char* name, core::WorkloadState& gang,
 }
 
 bool can_use_its_promise(const core::WorkloadState& gang) {
+  if (gang.deactivated) return false;
   return !gang.promise->grows || (gang.admission && !gang.evicting);
 }
 
@@ -384,7 +385,10 @@ void set_promise(core::WorkloadState& gang, std::shared_ptr<const core::Promise>
 
 void set_unqueued(core::WorkloadState& gang, bool runs) { gang.runs = runs; }
 
-void set_active(core::WorkloadState& gang, bool active) { gang.deactivated = !active; }
+void set_active(core::WorkloadState& gang, bool active) {
+  gang.deactivated = !active;
+  drop_useless_promise(gang);
+}
 
 void forget_backoff(core::WorkloadState& gang) {
   gang.requeues = 0;

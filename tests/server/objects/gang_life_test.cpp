@@ -136,5 +136,18 @@ TEST(GangLife, AGangThatIsEvictedKeepsOnlyAPromiseToStartElsewhere) {
   }
 }
 
+TEST(GangLife, AGangThatIsNotActiveHasNoPromise) {
+  for (const LifePhase phase : {LifePhase::kWaiting, LifePhase::kAdmitted}) {
+    core::WorkloadState gang = gang_in(phase);
+    const auto promise = promise_of_pod(phase == LifePhase::kAdmitted);
+    set_promise(gang, promise);
+    EXPECT_EQ(gang.promise, promise);
+    set_active(gang, false);
+    EXPECT_EQ(gang.promise, nullptr);
+    set_promise(gang, promise);
+    EXPECT_EQ(gang.promise, nullptr);
+  }
+}
+
 }  // namespace
 }  // namespace tessera::live
