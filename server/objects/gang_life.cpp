@@ -20,7 +20,7 @@ void begin_transition(const char* name, core::WorkloadState& gang,
 }
 
 bool can_use_its_promise(const core::WorkloadState& gang) {
-  if (gang.deactivated) return false;
+  if (gang.deactivated || gang.runs) return false;
   return !gang.promise->grows || (gang.admission && !gang.evicting);
 }
 
@@ -383,7 +383,10 @@ void set_promise(core::WorkloadState& gang, std::shared_ptr<const core::Promise>
   drop_useless_promise(gang);
 }
 
-void set_unqueued(core::WorkloadState& gang, bool runs) { gang.runs = runs; }
+void set_unqueued(core::WorkloadState& gang, bool runs) {
+  gang.runs = runs;
+  drop_useless_promise(gang);
+}
 
 void set_active(core::WorkloadState& gang, bool active) {
   gang.deactivated = !active;

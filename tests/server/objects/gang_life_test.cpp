@@ -149,5 +149,13 @@ TEST(GangLife, AGangThatIsNotActiveHasNoPromise) {
   }
 }
 
+TEST(GangLife, AGangThatLeavesItsQueueDoesNotReturnWithItsPromise) {
+  core::WorkloadState gang = gang_in(LifePhase::kWaiting);
+  set_promise(gang, promise_of_pod(false));
+  set_unqueued(gang, true);
+  set_unqueued(gang, false);
+  EXPECT_EQ(gang.promise, nullptr);
+}
+
 }  // namespace
 }  // namespace tessera::live
