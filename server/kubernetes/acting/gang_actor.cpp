@@ -351,7 +351,12 @@ void GangActor::refresh_status(std::int64_t ready) {
 
 void GangActor::describe_trouble() {
   constexpr std::int64_t kPatience = 10 * kSecond;
-  Trouble trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), true);
+  const auto present_trouble = [this](bool has_lasted) {
+    return gang_->shed
+               ? shedding_trouble(*gang_, supervisor_.stopper().is_victim(*gang_))
+               : trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), has_lasted);
+  };
+  Trouble trouble = present_trouble(true);
   const Census& pods = supervisor_.census();
   if (!trouble.exists() && start_.recorded &&
       (pods.lacks_pods || pods.has_idle_slots || pods.misses_pods))
@@ -370,7 +375,7 @@ void GangActor::describe_trouble() {
   if (trouble.exists() && start_.delayed_since == 0) start_.delayed_since = calls_->now();
   if (trouble.exists() && calls_->now() < start_.delayed_since + kPatience) {
     calls_->wake_at(start_.delayed_since + kPatience);
-    trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), false);
+    trouble = present_trouble(false);
   } else if (trouble.exists()) {
     notices_.write_growth_conditions(supervisor_.slots(), growth_trouble(*gang_), *calls_);
   }

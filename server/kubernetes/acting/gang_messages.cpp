@@ -152,16 +152,17 @@ Trouble growth_trouble(const core::WorkloadState& gang) {
   return {reason, start + std::string(why)};
 }
 
+Trouble shedding_trouble(const core::WorkloadState& gang, bool is_victim) {
+  const std::string pods = counted(gang.shed->pods(), "pod is ", "pods are ");
+  if (is_victim)
+    return {core::Reason::kPreempted,
+            pods + eviction_meaning(gang, core::EvictionReason::kPreempted)};
+  return {core::Reason::kShrinking,
+          pods + "stopped, because the gang has lost a part of its nodes or pods"};
+}
+
 Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, const NodeRoom& nodes,
                    bool has_lasted) {
-  if (gang.shed) {
-    const std::string pods = counted(gang.shed->pods(), "pod is ", "pods are ");
-    if (gang.preempted)
-      return {core::Reason::kPreempted,
-              pods + eviction_meaning(gang, core::EvictionReason::kPreempted)};
-    return {core::Reason::kShrinking,
-            pods + "stopped, because the gang has lost a part of its nodes or pods"};
-  }
   Trouble found = open_slots_trouble(gang, slots, nodes);
   for (const Pod* pod : slots.pods()) {
     if (found.exists() || pod->terminating) continue;

@@ -28,6 +28,7 @@ struct Trouble {
   }
 };
 
+Trouble shedding_trouble(const core::WorkloadState& gang, bool is_victim);
 /// Says why an admitted gang gets no further slots.
 Trouble growth_trouble(const core::WorkloadState& gang);
 

@@ -30,7 +30,7 @@ Directive PodStopper::shedding(const core::WorkloadState& gang) {
   std::vector<const Pod*> fence = pods_to_fence(slots_);
   if (!fence.empty()) return {.holds = true, .fence = std::move(fence)};
   return stop(gang, std::move(pods),
-              {.stop_is_needed = !gang.preempted || shared_.is_awaited(gang)});
+              {.stop_is_needed = !is_victim(gang) || shared_.is_awaited(gang)});
 }
 
 Directive PodStopper::evicting(const core::WorkloadState& gang) {

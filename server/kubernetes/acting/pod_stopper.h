@@ -31,6 +31,13 @@ class PodStopper {
     turn_ = {};
     marks_ = {};
     stopped_at_ = 0;
+    has_inherited_preemption_ = false;
+  }
+  /// The Gang of an earlier leader says that a preemptor takes its pods, but not which.
+  void inherit_preemption() { has_inherited_preemption_ = true; }
+  bool is_victim(const core::WorkloadState& gang) const {
+    return gang.evicting ? gang.eviction == core::EvictionReason::kPreempted
+                         : gang.shed && (gang.preempted || has_inherited_preemption_);
   }
 
   /// Returns true if the stop of the pods that it loses can no longer be refused.
@@ -57,6 +64,7 @@ class PodStopper {
   WaitMarks marks_;
   std::int64_t stopped_at_ = 0, spared_until_ = 0;
   int blocked_evictions_ = 0;
+  bool has_inherited_preemption_ = false;
 };
 
 }  // namespace tessera::kubernetes

@@ -55,6 +55,7 @@ Supervisor::Supervisor(const Leadership& shared, Calls& calls, const WorkloadWri
   run_.progress = record->progress;
   run_.began = record->progress.ran;
   run_.inherited = true;
+  if (record->reason == core::reason_name(core::Reason::kPreempted)) stopper_.inherit_preemption();
 }
 
 void Supervisor::note_pod(const Pod& pod) {

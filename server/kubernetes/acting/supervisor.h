@@ -18,8 +18,7 @@ class Supervisor {
   const Census& census() const { return census_; }
   const core::GangProgress& progress() const { return run_.progress; }
   bool began() const { return run_.began; }
-  /// Returns true if the stop of the pods that it loses can no longer be refused.
-  bool has_stopped() const { return stopper_.has_stopped(); }
+  const PodStopper& stopper() const { return stopper_; }
   void note_pod(const Pod& pod);
   /// The admission that it has looked after has ended.
   void end_admission() {
