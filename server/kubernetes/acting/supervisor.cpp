@@ -81,7 +81,8 @@ Directive Supervisor::waiting(const core::WorkloadState& gang, const GangRecord*
   if (may_adopt_record_ && admitted_by_earlier_leader &&
       any_runs(mirror_.members(gang.workload->uid))) {
     may_adopt_record_ = false;
-    return {adoption_of(*record, gang)};
+    core::WorkloadState adopted = gang;
+    return {adoption_of_record(mirror_, *record, adopted)};
   }
   end_admission();
   set_timer(preempts_from_);

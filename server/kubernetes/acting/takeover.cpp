@@ -91,6 +91,21 @@ void adopt_from_predecessors(const Mirror& mirror,
 
 }  // namespace
 
+core::GangOrder adoption_of_record(const Mirror& mirror, const GangRecord& record,
+                                   core::WorkloadState& gang) {
+  core::GangOrder adoption = adoption_of(record, gang);
+  if (adoption.admission && gang.workload->is_made_of_pods()) {
+    const auto restored = std::make_shared<core::Workload>(*gang.workload);
+    live::restore_pod_sets(*restored, *adoption.admission);
+    gang.workload = restored;
+  }
+  gang.admission = adoption.admission;
+  adoption.facts =
+      with_recorded_facts(facts_of(mirror, gang, adoption.admission != nullptr), record);
+  adoption.facts->awaits_pods = awaits_pods(mirror, gang, adoption);
+  return adoption;
+}
+
 std::optional<core::GangOrder> adoption_of_pods(const Mirror& mirror,
                                                 const core::WorkloadState& gang,
                                                 SlotTracker& slots) {
@@ -143,17 +158,8 @@ std::vector<core::Order> adoptions(const Mirror& mirror,
   for (const auto& [released, term, key] : order) {
     core::WorkloadState gang = *gangs.at(key);
     const Members& members = mirror.members(gang.workload->uid);
-    auto& adoption =
-        std::get<core::GangOrder>(orders.emplace_back(adoption_of(mirror.records().at(key), gang)));
-    if (adoption.admission && gang.workload->is_made_of_pods()) {
-      const auto restored = std::make_shared<core::Workload>(*gang.workload);
-      live::restore_pod_sets(*restored, *adoption.admission);
-      gang.workload = restored;
-    }
-    gang.admission = adoption.admission;
-    adoption.facts = with_recorded_facts(facts_of(mirror, gang, adoption.admission != nullptr),
-                                         mirror.records().at(key));
-    adoption.facts->awaits_pods = awaits_pods(mirror, gang, adoption);
+    auto& adoption = std::get<core::GangOrder>(
+        orders.emplace_back(adoption_of_record(mirror, mirror.records().at(key), gang)));
     if (!adoption.admission || adoption.evicting) continue;
     const auto held = std::make_shared<core::Admission>(
         core::with_all_runs(*gang.workload, {}, *adoption.admission));

@@ -20,6 +20,10 @@ std::vector<core::Order> adoptions(const Mirror& mirror,
                                    const std::unordered_map<std::string, live::GangPtr>& gangs,
                                    const config::Profile& profile, std::int64_t now);
 
+/// `gang` is a copy, which gets the recorded admission.
+core::GangOrder adoption_of_record(const Mirror& mirror, const GangRecord& record,
+                                   core::WorkloadState& gang);
+
 /// Returns the order that makes an admission of the pods that run, or nothing if none can be made.
 std::optional<core::GangOrder> adoption_of_pods(const Mirror& mirror,
                                                 const core::WorkloadState& gang,

@@ -2,6 +2,8 @@
 // A failover changes no decision. Each case leads a gang into a state in which it waits, restarts
 // or is stopped. What follows is compared between a run with a failover in that state and one
 // without.
+
+#include "tests/server/simulation/autoscaler.h"
 #include "tests/server/simulation/checks/cluster_fixture.h"
 
 namespace tessera::simulation {
@@ -23,6 +25,33 @@ struct Scene : ClusterFixture {
     serve(options);
     run(5);
   }
+  void start_elastic_victim() {
+    add_job({.name = "low", .pods = 4, .minimum = 1});
+    serve(options);
+    run(5);
+  }
+  /// The PodGroup has two replicas of two pods, and needs that many replicas.
+  void start_tree(std::int64_t least) {
+    tree.emplace(loop, server, workloads).spec["minSubGroup"] = least;
+    serve(options);
+    tree->scale_to({"one", "two"});
+    run(10);
+    add_job({"low", 1});
+  }
+  void order_nodes(Autoscaler::Response response) {
+    for (const char* name : {"r-0", "r-1", "r-2", "r-3"}) server.erase("nodes", name);
+    autoscaler.emplace(*this).add_check_to("a");
+    autoscaler->respond = [response] { return response; };
+    options.settings.provisions = true;
+    options.settings.join_timeout = 100 * kSecond;
+    options.settings.settle_time = 60 * kSecond;
+    add_job(urgent(2));
+    serve(options);
+  }
+  void slow_down(const char* job, std::int64_t seconds = 28) {
+    for (const std::string& each : running(job))
+      controllers.delay_next_step(each, seconds * kSecond);
+  }
   /// The controller of the subject creates no further pod.
   void end_all_ranks() {
     workloads.limit_pods("urgent", 0);
@@ -31,7 +60,7 @@ struct Scene : ClusterFixture {
   /// Returns what a user sees. A pod that was stopped and created again counts as another one.
   std::string outcome() {
     std::string seen;
-    for (const char* job : {"urgent", "low"}) {
+    for (const char* job : {tree ? TreeService::kName : "urgent", "low"}) {
       const Json status = gang_status(job);
       seen += std::string(job) + " " + text(status, {"phase"}) + " " + text(status, {"reason"});
       // The order in which pods end is random, so the nodes that a gang gets may differ.
@@ -39,10 +68,14 @@ struct Scene : ClusterFixture {
       for (const std::string& each : running(job)) pods_seen.insert(each);
       seen += "; ";
     }
+    seen +=
+        std::to_string(number(gang_status("urgent"), {"provisioning", "attempt"})) + " orders, ";
     return seen + std::to_string(pods_seen.size()) + " pods so far";
   }
 
   ReplicaOptions options;
+  std::optional<TreeService> tree;
+  std::optional<Autoscaler> autoscaler;
   std::set<std::string> pods_seen;
 };
 
@@ -119,8 +152,7 @@ std::vector<FailoverState> states_of_restarts_and_victims() {
       {"AwaitsASlowVictim",
        [](Scene& s) {
          s.start_victim();
-         for (const std::string& each : s.running("low"))
-           s.controllers.delay_next_step(each, 28 * kSecond);
+         s.slow_down("low");
          s.add_job(Scene::urgent(4));
        },
        "urgent "},
@@ -134,9 +166,103 @@ std::vector<FailoverState> states_of_restarts_and_victims() {
   };
 }
 
+std::vector<FailoverState> states_of_services_and_orders() {
+  return {
+      {"AServiceLacksANode",
+       [](Scene& s) {
+         s.add_stateful_set(Scene::urgent(4));
+         s.serve(s.options);
+         s.add_job({"low", 1});
+         s.run(10);
+         s.controllers.set_gpus("r-0", 0);
+       },
+       "urgent Admitted NodeHealth 3;"},
+      {"APodGroupHasLostAPod",
+       [](Scene& s) {
+         s.start_tree(2);
+         s.tree->set_pods("two-decode", 0);
+       },
+       "serve Admitted"},
+      {"AnOptionalReplicaHasLostAPod",
+       [](Scene& s) {
+         s.start_tree(1);
+         s.tree->set_pods("two-decode", 0);
+       },
+       "serve Admitted"},
+      {"APodGroupHasLostANode",
+       [](Scene& s) {
+         s.start_tree(2);
+         s.controllers.set_gpus("r-0", 0);
+       },
+       "serve Admitted NodeHealth 3;"},
+      {"NoAutoscalerAcceptsItsRequest",
+       [](Scene& s) { s.order_nodes(Autoscaler::Response::kIgnored); },
+       "urgent Waiting AdmissionCheck"},
+      {"ItsOrderedNodesDoNotCome", [](Scene& s) { s.order_nodes(Autoscaler::Response::kNoNodes); },
+       "urgent Waiting AdmissionCheck"},
+      {"ItsOrderedNodesSettle", [](Scene& s) { s.order_nodes(Autoscaler::Response::kOneRack); },
+       "urgent Waiting AdmissionCheck"},
+  };
+}
+
+std::vector<FailoverState> states_of_preemptors() {
+  return {
+      {"AwaitsAVictimThatSheds",
+       [](Scene& s) {
+         s.start_elastic_victim();
+         s.slow_down("low", 18);
+         s.add_job(Scene::urgent(2));
+       },
+       "urgent Waiting Preempting 0; low Admitted Preempted 2;"},
+      {"LeavesBeforeItsVictimCanShed",
+       [](Scene& s) {
+         s.start_elastic_victim();
+         s.refuse({"/eviction"}, 503);
+         s.add_job(Scene::urgent(2));
+         s.loop.after(50 * kSecond, [&s] { s.server.erase("jobs", "urgent"); });
+         s.loop.after(60 * kSecond, [&s] { s.allow_all(); });
+       },
+       "urgent Waiting Preempting 0; low Admitted Preempted 4;"},
+      {"IsPatient",
+       [](Scene& s) {
+         s.options.profile = "patient";
+         s.add_job({.name = "low", .pods = 4, .limit_seconds = 3000});
+         s.serve(s.options);
+         s.run(2960);
+         s.add_job(Scene::urgent(4));
+       },
+       "urgent Waiting Patience"},
+      {"AwaitsADisplacedGang",
+       [](Scene& s) {
+         s.options = {.profile = "patient", .protected_gpus = 12};
+         s.add_queue("b", 16);
+         s.add_job(Scene::urgent(3));
+         s.serve(s.options);
+         s.add_job({"low", 1, Way::kGate, "b"});
+         s.run(5);
+         s.slow_down("low");
+         s.controllers.set_gpus(s.node(s.pod("urgent", 0)), 0);
+       },
+       "urgent Admitted NodeHealth 2; low Evicting"},
+      {"IsDeactivatedDespiteABudget",
+       [](Scene& s) {
+         s.add_stateful_set(Scene::urgent(4));
+         s.workloads.add_budget("urgent", 0);
+         s.serve(s.options);
+         s.add_job({"low", 1});
+         s.run(10);
+         s.set_active("urgent", false);
+       },
+       "urgent Evicting Deactivated 4;"},
+  };
+}
+
 std::vector<FailoverState> failover_states() {
-  std::vector<FailoverState> all = waiting_states();
-  for (const FailoverState& each : states_of_restarts_and_victims()) all.push_back(each);
+  std::vector<FailoverState> all;
+  for (const auto some : {waiting_states, states_of_restarts_and_victims,
+                          states_of_services_and_orders, states_of_preemptors}) {
+    for (const FailoverState& each : some()) all.push_back(each);
+  }
   return all;
 }
 
@@ -162,6 +288,23 @@ class SameAfterFailover : public testing::TestWithParam<std::tuple<FailoverState
 
 TEST_P(SameAfterFailover, AsWithoutIt) {
   EXPECT_THAT(outcomes(true), testing::ElementsAreArray(outcomes(false)));
+}
+
+TEST(LateAdoption, AnElasticJobDoesNotPreemptForPodsThatDoNotExist) {
+  Scene scene("default");
+  JobSpec elastic = Scene::urgent(4);
+  elastic.minimum = 1;
+  scene.workloads.limit_pods("urgent", 1);
+  scene.start_both(elastic, 3);
+  scene.run(140);
+  const std::string before = scene.outcome();
+  ASSERT_THAT(before, StartsWith("urgent Admitted  1; low Admitted  3;"));
+  scene.refuse({"/jobs?"}, 403);
+  scene.fail_over(scene.options);
+  scene.run(60);
+  scene.allow_all();
+  scene.run(200);
+  EXPECT_EQ(scene.outcome(), before);
 }
 
 INSTANTIATE_TEST_SUITE_P(States, SameAfterFailover,
