@@ -28,6 +28,8 @@ class Preemption(ClusterCase):
         spec = {"minAvailable": 1, "selector": {"matchLabels": {"app": "b"}}}
         budget = self.add("policy/v1", "PodDisruptionBudget", "keep", spec=spec)
         self.until("the budget", lambda: self.fresh(budget)["status"]["currentHealthy"] == 1)
+        # Tessera has two watches, so it could otherwise hear of the next Job before the budget.
+        self.until("a ready pod", lambda: self.gang(slow, "Admitted")["status"]["ready"] == "1/1")
 
         high = self.add_job("high", 4, "gate", queue="main", priorityClassName="urgent")
         self.gang(high, "Waiting", "TopologyFit")

@@ -12,14 +12,17 @@ Name actor_name(const Name& workload) {
 }
 
 /// Returns true if the gang is a victim whose eviction a disruption budget can refuse for good.
-bool may_be_refused(const core::WorkloadState& gang) {
+/// The scheduler may not know of that budget yet.
+bool may_be_refused(const Mirror& mirror, const core::WorkloadState& gang) {
   const bool is_victim = gang.evicting ? gang.eviction == core::EvictionReason::kPreempted
                                        : gang.shed && gang.preempted;
+  if (!is_victim) return false;
+  const std::vector<core::BudgetUse> budgets = budgets_of(mirror, gang);
   const bool is_reclaimed = gang.preempted && core::reclaims_quota(gang.preempted->reason);
   const auto can_refuse = [&](const core::BudgetUse& each) {
     return !each.can_suspend && !(is_reclaimed && each.yields_to_reclaim);
   };
-  return is_victim && std::any_of(gang.facts.budgets.begin(), gang.facts.budgets.end(), can_refuse);
+  return std::any_of(budgets.begin(), budgets.end(), can_refuse);
 }
 
 bool cannot_be_stopped(const core::WorkloadState& gang) {
@@ -94,7 +97,7 @@ bool GangActors::have_same_preemptor(const core::WorkloadState& victim,
 }
 
 VictimStep GangActors::follow_other_victims(const core::WorkloadState& victim) const {
-  const bool goes_first = may_be_refused(victim);
+  const bool goes_first = may_be_refused(shared_.mirror, victim);
   VictimStep step = VictimStep::kStop;
   for (const std::string& key : guarded_) {
     const core::WorkloadState& other = *gangs_.at(key);
@@ -138,7 +141,8 @@ void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {
           .key();
   if (after) {
     gangs_[key] = after;
-    const bool is_guarded = !gang.stored && (may_be_refused(gang) || cannot_be_stopped(gang));
+    const bool is_guarded =
+        !gang.stored && (may_be_refused(shared_.mirror, gang) || cannot_be_stopped(gang));
     is_guarded ? void(guarded_.insert(key)) : void(guarded_.erase(key));
     keys_[workload.uid].insert(key);
     keys_[workload.origin.uid].insert(key);

@@ -20,6 +20,15 @@ bool would_stop_in_vain(const Leadership& shared, const core::WorkloadState& gan
   return may_be_cancelled && gang.preempted && !shared.can_stop_all_victims(gang);
 }
 
+/// The scheduler chooses such a victim only if it has not heard of the budget's present state.
+bool is_kept_by_budget(const Mirror& mirror, const core::WorkloadState& gang) {
+  const std::vector<core::BudgetUse> budgets = budgets_of(mirror, gang);
+  const bool may_be_reclaimed = !gang.preempted || core::reclaims_quota(gang.preempted->reason);
+  return gang.evicting && std::any_of(budgets.begin(), budgets.end(), [&](const auto& each) {
+           return forbids_stop(mirror, each) && !(may_be_reclaimed && each.yields_to_reclaim);
+         });
+}
+
 }  // namespace
 
 Directive PodStopper::shedding(const core::WorkloadState& gang) {
@@ -103,18 +112,19 @@ Directive PodStopper::cancellation(const core::WorkloadState& gang, bool was_blo
     spared_until_ =
         calls_.now() + doubled(4 * shared_.settings.bind_timeout,
                                count_refusal(blocked_evictions_, spared_until_, calls_.now()));
-    order.facts->protection = core::Protection::kFull;
+  } else if (is_kept_by_budget(mirror_, gang)) {
+    spared_until_ = calls_.now() + 5 * kSecond;  // The other victims see this, and are spared too.
   }
+  if (calls_.now() < spared_until_) order.facts->protection = core::Protection::kFull;
   return {std::move(order)};
 }
 
 VictimStep PodStopper::step_of_victim(const core::WorkloadState& gang,
                                       const core::StopCondition& condition) {
-  const bool is_victim =
-      gang.evicting ? gang.eviction == EvictionReason::kPreempted : gang.preempted.has_value();
-  const bool may_be_spared = is_victim && condition.stops && condition.stop_is_needed &&
+  const bool may_be_spared = is_victim(gang) && condition.stops && condition.stop_is_needed &&
                              !condition.stop_is_requested && progress_.since(Wait::kStop) == 0;
-  return may_be_spared ? turn_.next(shared_, gang) : VictimStep::kStop;
+  if (!may_be_spared) return VictimStep::kStop;
+  return is_kept_by_budget(mirror_, gang) ? VictimStep::kCancel : turn_.next(shared_, gang);
 }
 
 /// The gang keeps the slots of these pods until they are gone or overdue.

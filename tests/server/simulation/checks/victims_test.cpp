@@ -241,6 +241,24 @@ TEST_F(Victims, TwoPreemptorsShareOneBudget) {
   EXPECT_THAT(network.log, Not(HasSubstr("/eviction 429")));
 }
 
+TEST_F(Victims, NoneIsStoppedIfABudgetArrivesWhileThePreemptionIsDecided) {
+  add_job({"low", 3});
+  ReplicaOptions options;
+  options.least_commit_time = 500 * kMillisecond;
+  serve(options);
+  start_web(1, 1);
+  server.erase("poddisruptionbudgets", "web");
+  run(5);
+  const auto pods = running("low");
+  add_job(urgent(4, Way::kSuspend));
+  loop.run_for(300 * kMillisecond);
+  workloads.add_budget("web", 0);
+  run(20);
+  EXPECT_EQ(running("low"), pods);
+  EXPECT_THAT(events("low"), HasSubstr("EvictionCancelled"));
+  EXPECT_THAT(says("urgent"), HasSubstr("the disruption budget ml/web does not allow"));
+}
+
 /// The budget allows both evictions when they are decided, and none when they arrive.
 struct RefusedVictims : Victims {
   RefusedVictims() {
