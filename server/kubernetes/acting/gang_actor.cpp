@@ -220,7 +220,8 @@ void GangActor::wait() {
   announced_ = false;
   // The gate keeps these pods from starting.
   const Job* job = suspendable_job(shared_.mirror, *gang_->workload);
-  if (job != nullptr && job->managed && job->suspended && needs_its_pods(shared_.mirror, *gang_))
+  if (job != nullptr && job->managed && job->suspended &&
+      needs_its_pods(shared_.mirror, *gang_, shared_.has_lower_priority(*gang_)))
     writer_.resume(*job, *gang_->workload);
   std::optional<GangStatus> status = waiting_status();
   if (!status) return;

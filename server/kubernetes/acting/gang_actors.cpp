@@ -118,13 +118,15 @@ void GangActors::configure(const server::Basis& basis) {
   shared_.waits_for_ready = basis.settings->pods_ready.has_value();
 }
 
-void GangActors::count_queued(const live::GangPtr& gang, bool comes) {
-  if (!gang || gang->deactivated || (!gang->waits() && !(gang->promise && gang->promise->grows)))
-    return;
+void GangActors::count_gang(const live::GangPtr& gang, bool comes) {
   const auto count = [comes](auto& keys, const auto& key) {
     if (comes) keys.insert(key);
     if (!comes) keys.extract(key);
   };
+  if (gang && gang->admission)
+    count(shared_.priorities, std::pair(gang->cluster_queue, gang->workload->priority));
+  if (!gang || gang->deactivated || (!gang->waits() && !(gang->promise && gang->promise->grows)))
+    return;
   count(shared_.queued, gang->workload->key());
   if (!gang->promise) return;
   for (const std::string& victim : gang->promise->waits_for)
@@ -132,8 +134,8 @@ void GangActors::count_queued(const live::GangPtr& gang, bool comes) {
 }
 
 void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {
-  count_queued(before, false);
-  count_queued(after, true);
+  count_gang(before, false);
+  count_gang(after, true);
   const core::WorkloadState& gang = *(after ? after : before);
   const core::Workload& workload = *gang.workload;
   const std::string key =

@@ -44,7 +44,7 @@ class GangActors {
   bool have_same_preemptor(const core::WorkloadState& victim,
                            const core::WorkloadState& other) const;
   void follow(const std::string& key, bool inherited = false);
-  void count_queued(const live::GangPtr& gang, bool comes);
+  void count_gang(const live::GangPtr& gang, bool comes);
   void for_each_of(const std::string& uid, const std::function<void(GangActor&)>& call);
 
   const ActorPtr parent_;

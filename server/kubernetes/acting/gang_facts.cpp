@@ -90,23 +90,15 @@ std::vector<core::FinishedPods> finished_pods(const Mirror& mirror, const core::
   return all;
 }
 
-/// Returns true if the gang asks for further slots, but has no pods for them.
-bool lacks_pods_to_grow(const Mirror& mirror, const core::WorkloadState& gang,
-                        const core::GangFacts& facts) {
-  const std::int64_t wanted = gang.workload->total_pods() - finished_in(facts);
-  if (!gang.admission || gang.admission->pods() >= wanted) return false;
-  const Members& members = mirror.members(gang.workload->uid);
-  const auto pods = std::count_if(members.begin(), members.end(),
-                                  [](const auto& each) { return !each.second->terminating; });
-  return pods <= gang.admission->pods() || lacks_pods(mirror, gang, facts);
-}
-
-/// Returns true if the gang waits for quota that its queue has lent, and may take back.
-bool could_reclaim(const Mirror& mirror, const core::WorkloadState& gang) {
-  if (gang.reason != core::Reason::kQuotaParent) return false;
+/// Returns true if the gang waits for quota that its queue has lent, or that a lower priority has.
+bool could_evict_for_quota(const Mirror& mirror, const core::WorkloadState& gang,
+                           bool outranks_others) {
+  using enum core::PreemptionPolicy::Whom;
+  const bool is_lent = gang.reason == core::Reason::kQuotaParent;
   const core::PlanQueue* queue = mirror.queues().find(gang.cluster_queue);
-  return queue != nullptr &&
-         queue->preemption.within_cohort != core::PreemptionPolicy::Whom::kNever;
+  if (queue == nullptr || (!is_lent && gang.reason != core::Reason::kQuota)) return false;
+  return (is_lent && queue->preemption.within_cohort != kNever) ||
+         (outranks_others && queue->preemption.within_queue != kNever);
 }
 
 }  // namespace
@@ -134,10 +126,11 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
   return job != nullptr && job->suspendable && workload.origin.replica.empty() ? job : nullptr;
 }
 
-bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang) {
+bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang, bool outranks_others) {
   if (gang.reason == core::Reason::kGated) return gang.workload->held_by_template;
   if (ingest::control_of(*gang.workload).may_lack_gate) return false;
-  if (gang.reason != core::Reason::kTopologyFit && !could_reclaim(mirror, gang))
+  if (gang.reason != core::Reason::kTopologyFit &&
+      !could_evict_for_quota(mirror, gang, outranks_others))
     return gang.reason == core::Reason::kTaint;
   for (const solver::PodSet& pods : gang.workload->gang.pod_sets) {
     for (const topology::Amount& each : pods.request) {
@@ -163,6 +156,15 @@ bool lacks_pods(const Mirror& mirror, const core::WorkloadState& gang,
     if (const std::size_t p = places.of(*pod).first; p != core::kNoPosition) ++pods[p];
   }
   return !core::meets_minimum(gang.workload->gang, facts, pods);
+}
+
+bool lacks_pods_to_grow(const Mirror& mirror, const core::WorkloadState& gang,
+                        const core::GangFacts& facts, std::int64_t slots) {
+  if (slots >= gang.workload->total_pods() - finished_in(facts)) return false;
+  const Members& members = mirror.members(gang.workload->uid);
+  const auto pods = std::count_if(members.begin(), members.end(),
+                                  [](const auto& each) { return !each.second->terminating; });
+  return pods <= slots || lacks_pods(mirror, gang, facts);
 }
 
 bool complete_admission(const Mirror& mirror, const core::WorkloadState& gang,
@@ -233,7 +235,8 @@ core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, 
   if (mirror.is_terminating(gang.workload->namespace_name))
     facts.held_by = "the deletion of its namespace";
   facts.never_preempts =
-      admitted ? lacks_pods_to_grow(mirror, gang, facts) : lacks_pods(mirror, gang, facts);
+      admitted ? gang.admission && lacks_pods_to_grow(mirror, gang, facts, gang.admission->pods())
+               : lacks_pods(mirror, gang, facts);
   facts.suspect_nodes = gang.facts.suspect_nodes;
   if (!admitted) return facts;
   facts.budgets = budgets_of(mirror, gang);

@@ -26,13 +26,16 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
 
 /// Returns true if only its pods can show that a waiting gang may start. They may lose another
 /// controller's gate, or get tolerations from admission plugins.
-bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang);
+bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang, bool outranks_others);
 
 /// The pods of other kinds may come only after the first ones run.
 bool makes_all_pods_at_once(const core::Workload& workload);
 /// Returns true if a gang that is not suspended has too few pods to start.
 bool lacks_pods(const Mirror& mirror, const core::WorkloadState& gang,
                 const core::GangFacts& facts);
+/// Returns true if the gang asks for more than these slots, but has no pods for them.
+bool lacks_pods_to_grow(const Mirror& mirror, const core::WorkloadState& gang,
+                        const core::GangFacts& facts, std::int64_t slots);
 
 /// Gives an admission the queue and flavors that it lacks, and returns true if it lacked any. While
 /// flavors cannot be listed, adopted pods keep those that they are charged to.

@@ -55,6 +55,14 @@ struct Leadership {
   std::unordered_multiset<std::string> queued = {};  // These are the keys of the queued gangs.
   /// Each pair has the keys of a victim and of a gang that waits for it.
   std::multiset<std::pair<std::string, std::string>> awaited = {};
+  /// Each pair has the queue and the priority of an admitted gang.
+  std::multiset<std::pair<std::string, std::int64_t>> priorities = {};
+
+  bool has_lower_priority(const core::WorkloadState& gang) const {
+    const auto lowest = priorities.lower_bound({gang.cluster_queue, INT64_MIN});
+    return lowest != priorities.end() &&
+           *lowest < std::pair(gang.cluster_queue, gang.workload->priority);
+  }
 
   /// Returns true if the preemptor still needs the victim's room. Other gangs wait for that room
   /// too, but may have no right to it. They count only after a failover, when the preemptor is

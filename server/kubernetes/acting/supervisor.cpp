@@ -330,6 +330,9 @@ std::optional<core::GangOrder> Supervisor::revision(const core::WorkloadState& g
     return order.facts == gang.facts ? std::nullopt : std::optional(std::move(order));
   order.what = What::kRevise;
   order.admission = held;
+  // The scheduler lets a gang that has shrunk grow in the same turn.
+  if (lacks_pods_to_grow(mirror_, gang, *order.facts, held->pods()))
+    order.facts->never_preempts = true;
   if (!review.shed.empty())
     order.shed = std::make_shared<core::Admission>(core::with_slots(*gang.admission, review.shed));
   return order;

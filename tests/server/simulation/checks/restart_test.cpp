@@ -159,6 +159,23 @@ TEST_F(Restart, RunningWholeForMaxWaitRenewsTheTimeWithoutAWrite) {
   expect_one_admission(4);
 }
 
+TEST_F(Restart, AGangThatShrinksWithoutPodsDoesNotPreemptToGrowAgain) {
+  JobSpec elastic = urgent(3);
+  elastic.minimum = 1;
+  add_job(elastic);
+  serve({"hasty"});
+  add_job({"low", 1});
+  run(10);
+  const auto pods = running("low");
+  const std::string lost = node(pod("urgent", 2));
+  workloads.limit_pods("urgent", 0);
+  workloads.crash("urgent");
+  run(3);
+  controllers.reboot(lost, 100 * kSecond);
+  run(20);
+  EXPECT_EQ(running("low"), pods);
+}
+
 TEST_F(Restart, AJobThatHasFailedFreesItsNodesAtOnce) {
   train_beside_backlog(4);
   workloads.limit_pods("urgent", 0);

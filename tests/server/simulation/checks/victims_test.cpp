@@ -259,6 +259,19 @@ TEST_F(Victims, NoneIsStoppedIfABudgetArrivesWhileThePreemptionIsDecided) {
   EXPECT_THAT(says("urgent"), HasSubstr("the disruption budget ml/web does not allow"));
 }
 
+TEST_F(Victims, ASuspendedJobOnTaintedNodesIsResumedOnlyIfItCouldPreemptForQuota) {
+  taint_gpu_nodes();
+  add_job({"low", 4});
+  serve();
+  add_job({"equal", 2, Way::kSuspend});
+  run(10);
+  add_job(urgent(2, Way::kSuspend));
+  run(1);
+  EXPECT_THAT(workloads.pods_of("equal"), IsEmpty());
+  run(30);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
+}
+
 /// The budget allows both evictions when they are decided, and none when they arrive.
 struct RefusedVictims : Victims {
   RefusedVictims() {
