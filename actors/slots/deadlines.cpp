@@ -127,7 +127,7 @@ NextStep first_due(std::span<const DeadlineRow> table, std::int64_t now,
 /// The time is renewed only when the gang stops being whole, so that a healthy gang needs no write.
 void add_up_restarts(const GangCondition& gang, std::int64_t limit, std::int64_t now,
                      GangProgress& progress) {
-  const bool is_whole = gang.runs && !gang.lacks_slots && !gang.lacks_members;
+  const bool is_whole = gang.runs && !gang.lacks_slots && !gang.lacks_members && !gang.lacks_ranks;
   if (!is_whole && progress.whole_since != 0) {
     if (now - progress.whole_since >= limit) progress.restart_time = 0;
     progress.whole_since = 0;

@@ -58,6 +58,7 @@ struct GangCondition {
   bool has_terminating_pods = false;
   bool may_be_scaled_away = false;  // It is a PodGroup, whose pods alone show that it is wanted.
   bool lacks_pods = false;          // Too few pods exist for it to start.
+  bool lacks_ranks = false;     // It is a Job that runs below its minimum, because pods are gone.
   bool has_idle_slots = false;  // It runs, and can do without the slots whose pods do not appear.
   bool lacks_slots = false;  // It is below its minimum, because slots are missing, open or held up.
   bool lacks_members =

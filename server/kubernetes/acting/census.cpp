@@ -229,9 +229,11 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
   out.has_terminating_pods = pods.terminating;
   out.may_be_scaled_away = workload.is_made_of_pods();
   out.lacks_slots = lacks_slots(slots, pods, progress);
-  out.has_idle_slots = pods.has_idle_slots && job != nullptr && !job->completions.in_turns &&
-                       (pods.seated >= progress.size ||
-                        core::meets_minimum(workload.gang, slots.facts(), review.seated));
+  const bool has_enough_pods = pods.seated >= progress.size ||
+                               core::meets_minimum(workload.gang, slots.facts(), review.seated);
+  out.lacks_ranks = makes_all_pods_at_once(workload) && !has_enough_pods;
+  out.has_idle_slots =
+      pods.has_idle_slots && job != nullptr && !job->completions.in_turns && has_enough_pods;
   core::note_lost_nodes(slots.view(), review.slots, out);
   out.keeps_pods = ingest::control_of(workload).has_stable_pods;
   out.most_nodes_unready = nodes.most_are_unready();

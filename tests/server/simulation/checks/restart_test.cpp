@@ -159,6 +159,19 @@ TEST_F(Restart, RunningWholeForMaxWaitRenewsTheTimeWithoutAWrite) {
   expect_one_admission(4);
 }
 
+TEST_F(Restart, RunningWithoutARankDoesNotRenewTheTime) {
+  add_job(urgent(4));
+  serve({"goodput"});
+  run(5);
+  crash_for(400);
+  run(10);
+  workloads.limit_pods("urgent", 3);
+  server.delete_pod(pod("urgent", 0));
+  run(700);
+  crash_for(250);
+  EXPECT_THAT(events("urgent"), HasSubstr("its restarts have taken too long"));
+}
+
 TEST_F(Restart, AGangThatShrinksWithoutPodsDoesNotPreemptToGrowAgain) {
   JobSpec elastic = urgent(3);
   elastic.minimum = 1;
