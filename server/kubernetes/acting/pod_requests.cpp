@@ -86,12 +86,15 @@ Request touch_request(const Name& pod, std::int64_t term, std::int64_t wall_time
           kMergePatch};
 }
 
+/// A pod that is evicted because it is not bound may have been bound since that version.
 Request evict_request(const Pod& pod) {
+  Json preconditions{{"uid", pod.uid}};
+  if (!pod.bound) preconditions["resourceVersion"] = pod.version;
   return to_pod("create", pod, "/eviction",
                 {{"apiVersion", "policy/v1"},
                  {"kind", "Eviction"},
                  {"metadata", {{"name", pod.name.name}}},
-                 {"deleteOptions", {{"preconditions", {{"uid", pod.uid}}}}}});
+                 {"deleteOptions", {{"preconditions", std::move(preconditions)}}}});
 }
 
 Request delete_request(const Pod& pod) {

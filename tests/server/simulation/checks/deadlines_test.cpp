@@ -61,6 +61,19 @@ TEST_F(Deadlines, OnlyTheUnboundPodOfARunningGangMoves) {
   EXPECT_EQ(pod("train", 1), kept);
 }
 
+TEST_F(Deadlines, APodThatWasBoundUnseenIsNotEvicted) {
+  ReplicaOptions options;
+  options.settings.bind_timeout = 10 * kSecond;
+  controllers.set_unbindable("r-0", true);
+  add_stateful_set({"db", 1});
+  serve(options);
+  network.silent_watches = true;
+  controllers.set_unbindable("r-0", false);
+  run(15);
+  EXPECT_THAT(network.log, AllOf(HasSubstr("/eviction 409"), Not(HasSubstr("/eviction 201"))));
+  EXPECT_THAT(running("db"), SizeIs(1));
+}
+
 TEST_F(Deadlines, APlainPodThatIsNotBoundIsNeverDeleted) {
   controllers.set_unbindable("r-0", true);
   server.put("pods", pod_manifest({"notebook"}));
