@@ -4,6 +4,9 @@
 #include <gmock/gmock.h>
 
 #include <atomic>
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/event_based_actor.hpp>
 #include <cstdio>
 #include <latch>
 #include <mutex>
@@ -12,6 +15,7 @@
 #include <thread>
 
 #include "actors/runtime/actor_engine.h"
+#include "actors/runtime/actor_pool.h"
 #include "tests/support/cluster_builder.h"
 #include "tests/support/engine_objects.h"
 #include "tests/support/engine_script.h"
@@ -152,6 +156,30 @@ TEST(ActorPool, WakesAHelperForTheShardsOfALargePlan) {
   engine.submit({gang_of(100)});
   EXPECT_THAT(engine.settle().at(0)->admitted, testing::SizeIs(1));
   EXPECT_EQ(shards, 200) << "each shard reserves and commits";
+}
+
+/// Two actors meet, so one of them is in the helper. That one goes on long after the other has
+/// ended.
+TEST(ActorPool, ReturnsOnlyWhenItsHelperIsDone) {
+  caf::actor_system_config config;
+  config.module_factories.emplace_back(
+      [](caf::actor_system& system) { return new ActorPool(system, 1, 1); });
+  std::latch both_run(2), caller_is_done(1);
+  std::atomic<bool> helper_is_done = false;
+  caf::actor_system system(config);
+  auto& pool = dynamic_cast<ActorPool&>(system.scheduler());
+  pool.run();
+  for (int i = 0; i < 2; ++i) {
+    system.spawn([&, caller = std::this_thread::get_id()] {
+      both_run.arrive_and_wait();
+      if (std::this_thread::get_id() == caller) return caller_is_done.count_down();
+      caller_is_done.wait();
+      for (int turn = 0; turn < 200; ++turn) std::this_thread::yield();
+      helper_is_done = true;
+    });
+  }
+  pool.run();
+  EXPECT_TRUE(helper_is_done);
 }
 
 class AllThreads : public testing::TestWithParam<int> {};

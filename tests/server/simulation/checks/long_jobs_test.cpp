@@ -96,6 +96,19 @@ TEST_F(LongJobs, AResubmittedJobDoesNotRecover) {
   EXPECT_THAT(running("train"), IsEmpty());
 }
 
+TEST_F(LongJobs, ABorrowerDisplacesNoGangThatCouldReclaimFromIt) {
+  for (const char* queue : {"a", "b"}) add_queue(queue, 8, true);
+  add_job({"train", 3});
+  serve(options);
+  add_job({"one", 1, Way::kGate, "b"});
+  run(10);
+  const auto pods = running("one");
+  controllers.set_gpus(node(pod("train", 0)), 0);
+  run(30);
+  EXPECT_THAT(running("one"), AllOf(SizeIs(1), pods));
+  EXPECT_THAT(says("train"), StartsWith("Admitted NodeHealth"));
+}
+
 TEST_F(LongJobs, DisplacementGivesNoQuota) {
   lose_the_rack();
   add_queue("a", 12);

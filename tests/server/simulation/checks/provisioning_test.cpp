@@ -65,6 +65,26 @@ TEST_P(ProvisioningByWay, AGangStartsOnNewNodesOnceTheyHaveSettled) {
   EXPECT_THAT(server.all("podtemplates"), IsEmpty());
 }
 
+TEST_F(Provisioning, NoRequestIsCreatedWhileALateCopyOfAnOlderOneExists) {
+  respond_with(Response::kIgnored);
+  serve(options);
+  add_job({"train", 2});
+  run(10);
+  const Json first = only(kRequests);
+  refuse({"create ", "/provisioningrequests"}, 503);
+  autoscaler.set_condition(name_of(first), "Failed", true);
+  run(100);
+  ASSERT_EQ(number(gang_status("train"), {"provisioning", "attempt"}), 2);
+  refuse({"/provisioningrequests/"}, 503);
+  network.lag.add_fault(0);
+  server.put(kRequests, first);
+  run(60);
+  EXPECT_EQ(name_of(only(kRequests)), name_of(first));
+  allow_all();
+  run(60);
+  EXPECT_NE(name_of(only(kRequests)), name_of(first));
+}
+
 TEST_F(Provisioning, ItIsOffByDefault) {
   serve();
   add_job({"train", 2});
