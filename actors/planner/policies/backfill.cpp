@@ -85,6 +85,7 @@ void Backfill::begin(const PlanContext& context) {
   if (context.time() != now_) {
     displaced_.clear();
     recent_reports_.clear();
+    had_ring_ = false;
   }
   earlier_holders_.clear();
   kai_shares_.clear();
@@ -390,12 +391,14 @@ void Backfill::report(Plan& plan, std::set<GangId> unserved) {
     const GangId gang = each.holder.item.gang;
     if (unserved.contains(gang) && !has_reservation(gang)) all.push_back(each);
   }
-  if (!plan.admitted.empty() || recent_reports_.size() >= kMostReports) recent_reports_.clear();
+  const bool has_too_many = recent_reports_.size() >= kMostReports;
+  if (!plan.admitted.empty() || has_too_many) recent_reports_.clear();
   const bool is_ring = comes_round_again(all);
+  had_ring_ = plan.admitted.empty() && (had_ring_ || is_ring || has_too_many);
   std::set<GangId>& holders = plan.holders.emplace(std::move(unserved));
   for (const Reservation& each : reservations_) {
     const GangId gang = each.holder.item.gang;
-    const bool stays_displaced = is_ring && was_displaced(gang);
+    const bool stays_displaced = had_ring_ && was_displaced(gang);
     if (!stays_displaced && Sharing(*context_->options, *entrant(each.holder).queue).any())
       holders.insert(gang);
   }

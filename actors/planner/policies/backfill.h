@@ -130,6 +130,7 @@ class Backfill {
   std::vector<Reservation> reservations_, reported_;
   /// These are the last reports of this instant since its last admission.
   std::vector<std::vector<Reservation>> recent_reports_;
+  bool had_ring_ = false;  // The holders can change even between equal reports.
   std::vector<GangId> earlier_holders_;
   std::set<GangId> displaced_;
   mutable std::map<GangId, std::optional<KaiShares>> kai_shares_;  // by holder, for one plan
