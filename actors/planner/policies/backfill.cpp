@@ -129,6 +129,17 @@ Entrant Backfill::entrant(const Blocked& gang) const {
   return {gang.item.order(), context_->definitions->queues[gang.queue], gang.item.lane};
 }
 
+bool Backfill::may_use_flavor(const Blocked& gang,
+                              const std::function<bool(FlavorId)>& test) const {
+  const auto has_one = [&](const std::vector<FlavorId>& flavors) {
+    return std::any_of(flavors.begin(), flavors.end(), test);
+  };
+  if (!gang.flavors.empty()) return has_one(gang.flavors);
+  const std::vector<PlanGroup>& groups = context_->definitions->queues[gang.queue]->groups;
+  return std::any_of(groups.begin(), groups.end(),
+                     [&](const PlanGroup& each) { return has_one(each.flavors); });
+}
+
 /// In the plain order, a gang that goes before a holder also has its turn first.
 bool Backfill::may_replace(const Blocked& gang, const Reservation& reservation) const {
   const Blocked& holder = reservation.holder;
@@ -142,13 +153,7 @@ bool Backfill::may_replace(const Blocked& gang, const Reservation& reservation) 
   const auto is_reserved = [&](FlavorId flavor) {
     return uses(*reservation.start, context_->definitions->flavors[index(flavor)]);
   };
-  const auto has_reserved = [&](const std::vector<FlavorId>& flavors) {
-    return std::any_of(flavors.begin(), flavors.end(), is_reserved);
-  };
-  if (!passes || !gang.flavors.empty()) return passes && has_reserved(gang.flavors);
-  const std::vector<PlanGroup>& groups = context_->definitions->queues[gang.queue]->groups;
-  return std::any_of(groups.begin(), groups.end(),
-                     [&](const PlanGroup& each) { return has_reserved(each.flavors); });
+  return passes && may_use_flavor(gang, is_reserved);
 }
 
 bool Backfill::consider(const Blocked& gang) {
@@ -166,16 +171,14 @@ bool Backfill::consider(const Blocked& gang) {
 
 bool Backfill::reserve(const Blocked& gang) {
   const std::span<const Flavor> flavors = context_->definitions->flavors;
-  bool is_open = false;
-  for (std::uint32_t f = 0; f < flavors.size() && !is_open; ++f) {
-    is_open = !has_holder(FlavorId{f}) &&
-              (gang.flavors.empty() ||
-               std::binary_search(gang.flavors.begin(), gang.flavors.end(), FlavorId{f}));
-  }
-  if (!is_open) return true;
+  if (!may_use_flavor(gang, [&](FlavorId each) { return !has_holder(each); })) return true;
   std::shared_ptr<const ExpectedStart> start = find(gang, closed_to({gang.item.order()}));
   if (!start) start = keep_last_hosts(gang);
-  if (!start) return false;
+  // The answer counts for all gangs of the shape, and one of them may be a holder.
+  if (!start)
+    return std::any_of(reservations_.begin(), reservations_.end(), [&](const Reservation& each) {
+      return each.holder.queue == gang.queue && each.holder.item.shape == gang.item.shape;
+    });
   for (std::uint32_t f = 0; f < flavors.size(); ++f) {
     if (uses(*start, flavors[f]) && has_holder(FlavorId{f})) return true;
   }

@@ -112,6 +112,8 @@ class Backfill {
   bool reserve(const Blocked& gang);
   void remember(const Blocked& gang, const std::shared_ptr<const ExpectedStart>& start);
   std::shared_ptr<const ExpectedStart> keep_last_hosts(const Blocked& gang);
+  /// Returns true if the test holds for a flavor in which the gang waits for room.
+  bool may_use_flavor(const Blocked& gang, const std::function<bool(FlavorId)>& test) const;
   bool may_replace(const Blocked& gang, const Reservation& reservation) const;
   Entrant entrant(const Blocked& gang) const;
   bool yields_to_share(const Reservation& reservation, const Workload& gang) const;
