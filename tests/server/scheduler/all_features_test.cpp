@@ -128,7 +128,7 @@ class StoryCheck {
     EXPECT_EQ(ended, story.jobs.size());
   }
 
-  int preemptions = 0, overtaken = 0, displacements = 0, new_victims = 0;
+  int preemptions = 0, overtaken = 0, taken_by_waiter = 0, displacements = 0, new_victims = 0;
 
  private:
   bool is_protected(const StoryJob& job) const {
@@ -217,7 +217,7 @@ class StoryCheck {
     // Open slots withdraw no admission, and they open only after a cycle has seen the failure.
     const bool cannot_withdraw =
         damaged_.contains(by) || std::any_of(log_.begin(), log_.end(), opens_slot);
-    bool is_served = false;
+    bool is_served = false, is_taken_by_waiter = false;
     bool is_overtaken =
         std::any_of(story_.failures.begin(), story_.failures.end(),
                     [&](const auto& each) { return each.at > eviction.at && each.at <= end; });
@@ -234,13 +234,15 @@ class StoryCheck {
       // A gang that takes the room either starts, or waits for further victims.
       const bool preempts = each.by >= 0 && is_later && each.at <= end;
       const std::size_t taker = preempts ? static_cast<std::size_t>(each.by) : each.job;
-      is_overtaken = is_overtaken || (each.job == by && !gains) ||
-                     ((gains || preempts) && taker != eviction.job &&
-                      (may_evict(taker, by) || may_displace(taker, by)));
+      const bool takes_room = (gains || preempts) && taker != eviction.job &&
+                              (may_evict(taker, by) || may_displace(taker, by));
+      const bool has_waited = story_.jobs[taker].at <= eviction.at;
+      is_taken_by_waiter = is_taken_by_waiter || (takes_room && has_waited);
+      is_overtaken = is_overtaken || (each.job == by && !gains) || (takes_room && !has_waited);
     }
-    EXPECT_TRUE(is_served || is_overtaken) << "it was evicted in vain";
+    EXPECT_TRUE(is_served || is_overtaken || is_taken_by_waiter) << "it was evicted in vain";
     ++preemptions;
-    overtaken += is_served ? 0 : 1;
+    if (!is_served) ++(is_overtaken ? overtaken : taken_by_waiter);
   }
 
   const Story& story_;
@@ -254,7 +256,8 @@ void check_random_stories(unsigned seeds, const std::function<StoryLog(Story&)>&
   const char* given = std::getenv("TESSERA_FIRST_STORY");
   const unsigned first = given == nullptr ? 0 : static_cast<unsigned>(std::stoul(given));
   seeds = std::getenv("TESSERA_SOAK") != nullptr ? 20 * seeds : soaked(seeds, seeds / 10);
-  int preemptions = 0, overtaken = 0, displacements = 0, new_victims = 0, protecting = 0;
+  int preemptions = 0, overtaken = 0, taken_by_waiter = 0, displacements = 0, new_victims = 0,
+      protecting = 0;
   for (unsigned seed = first; seed < first + seeds; ++seed) {
     SCOPED_TRACE(seed);
     Story story = random_story(seed);
@@ -262,6 +265,7 @@ void check_random_stories(unsigned seeds, const std::function<StoryLog(Story&)>&
     if (testing::Test::HasFailure()) return;
     preemptions += check.preemptions;
     overtaken += check.overtaken;
+    taken_by_waiter += check.taken_by_waiter;
     displacements += check.displacements;
     new_victims += check.new_victims;
     protecting += story.protected_nodes > 0 ? 1 : 0;
@@ -269,7 +273,8 @@ void check_random_stories(unsigned seeds, const std::function<StoryLog(Story&)>&
   EXPECT_LE(new_victims, preemptions / 20);
   EXPECT_GE(displacements, protecting / 10);
   EXPECT_GT(preemptions, static_cast<int>(seeds));
-  EXPECT_LT(overtaken, 5 + preemptions / 4);
+  EXPECT_LT(overtaken, 5 + preemptions / 8);
+  EXPECT_LT(taken_by_waiter, 5 + preemptions / 8);
 }
 
 TEST(AllFeatures, HoldTogetherInTheSimulator) {
@@ -349,20 +354,52 @@ TEST(AllFeatures, JobsOfAnUnrelatedCohortDoNotLetAPreemptorEvictItsVictimAgain) 
 
 /// These stories have no preemption and no growth. Any event makes a preemptor search again, and
 /// the turns of gangs that grow depend on where a plan ends.
-TEST(AllFeatures, JobsOfAnUnrelatedCohortChangeNoDecision) {
-  // In these, the lab still changes the time or the node of a start (docs/guide/backfill.md).
-  const std::set<unsigned> known = {18, 75, 83, 254};
-  for (unsigned seed = 0; seed < soaked(300U, 30U); ++seed) {
-    if (known.contains(seed)) continue;
+Story story_without_evictions(unsigned seed) {
+  Story story = random_story(seed);
+  story.policy = "preemption: {}";
+  for (StoryJob& job : story.jobs) {
+    if (job.least > 0) job.pods = std::exchange(job.least, 0);
+  }
+  add_flavors(story);
+  return story;
+}
+
+TEST(AllFeatures, HoldersThatTakeEachOthersPlaceComeToRest) {
+  for (const unsigned seed : {613U, 1408U}) {
     SCOPED_TRACE(seed);
-    Story story = random_story(seed);
-    story.policy = "preemption: {}";
-    for (StoryJob& job : story.jobs) {
-      if (job.least > 0) job.pods = std::exchange(job.least, 0);
+    Story story = story_without_evictions(seed);
+    add_lab_jobs(story);
+    EXPECT_EQ(StoryCheck(story, story.simulate()).preemptions, 0);
+  }
+}
+
+/// Each plan finds the reservations anew, and the lab causes further plans. That changes nothing as
+/// long as reservations depend neither on guessed ends nor on past use.
+TEST(AllFeatures, JobsOfAnUnrelatedCohortChangeNoDecision) {
+  for (unsigned seed = 0; seed < soaked(900U, 30U); ++seed) {
+    SCOPED_TRACE(seed);
+    Story story = story_without_evictions(seed);
+    if (story.profile.find("enabled: true") != std::string::npos) {
+      story.fair_use.clear();
+      story.user_weights.clear();
+      for (StoryJob& job : story.jobs) job.limit = std::max(job.limit, job.run + job.start);
     }
-    add_flavors(story);
     expect_no_effect_of_the_lab(story);
   }
+}
+
+TEST(AllFeatures, JobsOfAnUnrelatedCohortRarelyChangeAReservationThatDependsOnTime) {
+  unsigned stories = 0, changed = 0;
+  for (unsigned seed = 0; seed < soaked(300U, 30U); ++seed) {
+    Story story = story_without_evictions(seed);
+    if (story.profile.find("enabled: true") == std::string::npos) continue;
+    const std::size_t jobs = story.jobs.size();
+    const auto alone = decisions_in(story.simulate(), jobs);
+    add_lab_jobs(story);
+    ++stories;
+    changed += decisions_in(story.simulate(), jobs) == alone ? 0U : 1U;
+  }
+  EXPECT_LE(changed, 1 + stories / 25);
 }
 
 TEST(AllFeatures, HoldWhenAHolderWaitsBehindAGangThatGrows) {
