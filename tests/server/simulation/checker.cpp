@@ -8,18 +8,15 @@ namespace {
 
 constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
     kNodeChangedLately{"node of a release", "it has changed within the lag", 0.5},
-    kRankTaken{"rank of a release", "a pod on a node that has registered again has its slot", 0.01},
     kOnItsRank{"rank of a release", "the pod gets the node of its rank"},
     kInOneRack{"rack of a release", "it is that of the other pods"},
-    kRackChanged{"rack of a release", "a node of the gang has changed its rack", 0.5},
-    kHasOrphan{"rack of a release", "an orphan of the workload has started by itself", 0.1},
+    kRackChanged{"rack of a release", "a node of this admission has got another rack label", 0.5},
     kWithinQuota{"quota of a release", "it is enough"},
     kQueuesCameLate{"quota of a release", "gangs may have started before the queues existed", 0.5},
     kDoesNotFit{"waiting gang at rest", "it does not fit"},
-    kBehindHolder{"waiting gang at rest", "a reservation or an empty slot may be in its way", 6},
+    kBehindHolder{"waiting gang at rest", "it fits only on hosts that may be reserved", 6},
+    kCannotPreempt{"waiting gang above lower priorities", "their room and quota are not enough"},
     kCannotReclaim{"waiting gang within its quota", "no smaller borrowers would make room"},
-    kReclaimBehindHolder{"waiting gang within its quota",
-                         "a reservation or an empty slot may be in its way", 10},
     kReclaimMissed{"waiting gang within its quota",
                    "the greedy search by racks has missed a set, and the Gang says so", 3};
 
@@ -64,9 +61,8 @@ void Checker::follow(const std::string& resource, const Json& before, const Json
   if (resource == "gangs" && !after.is_null()) note_record(after);
   if (resource == "nodes" && !before.is_null() && rack_of(before) != rack_of(after)) {
     changed_nodes_.insert(name_of(before));
-    for (const auto& [name, gang] : server_.all("gangs")) {
-      if (recorded_[name].nodes.contains(name_of(before)))
-        on_changed_nodes_.insert(app_of_gang(gang));
+    for (auto& [name, own] : recorded_) {
+      if (!after.is_null() && own.nodes.contains(name_of(before))) own.has_relabeled_node = true;
     }
   }
   if (resource == "clusterqueues") queues_[name_of(object)] = object;
@@ -90,8 +86,8 @@ void Checker::note_record(const Json& gang) {
   for (const RecordedSlot& slot : slots_of(admission_of(gang)))
     own.ranks.emplace(slot.rank, slot.node);
   for (const std::string& node : changed_nodes_) {
-    if (own.nodes.contains(node) && past_.node(node).changed >= network_.lag.horizon())
-      on_changed_nodes_.insert(app_of_gang(gang));
+    if (own.nodes.contains(node) && past_.node(node).relabeled >= network_.lag.horizon())
+      own.has_relabeled_node = true;
   }
   own.queue = text(gang, {"status", "admission", "clusterQueue"});
   own.slots = std::max(own.slots, slots_in(gang));
@@ -121,7 +117,7 @@ void Checker::check_release(const Json& pod) {
   network_.pass(has_quota ? kWithinQuota : kQueuesCameLate);
   if (checks_quota_ && !has_quota) report(2, what + " exceeds the quota of " + gang.queue);
   const Json& owner = workloads_.owner(owner_of(pod));
-  if (!owner.is_null() && !is_deployment(owner)) check_siblings(pod, what, gang.slots);
+  if (!owner.is_null() && !is_deployment(owner)) check_siblings(pod, what, gang);
   if (!leaf_of(pod).empty()) check_replica(pod, what, gang);
   check_rank(pod, what, gang);
 }
@@ -139,14 +135,6 @@ void Checker::check_rank(const Json& pod, const std::string& what, const Recorde
   if (gang.ranks.contains({index_of(pod), node_of(pod)}) ||
       gang.ranks.contains({index_of(pod), host}))
     return network_.pass(kOnItsRank);
-  for (const std::string& name : workloads_.pods_of(app_of(pod))) {
-    const Json& other = server_.get("pods", name);
-    const bool has_its_node = is_running(other) &&
-                              gang.ranks.contains({index_of(pod), node_of(other)}) &&
-                              gang.ranks.contains({index_of(other), node_of(pod)});
-    if (has_its_node && past_.node(node_of(other)).drained >= network_.lag.horizon())
-      return network_.pass(kRankTaken);
-  }
   report(1, what + " ignores the node of its rank");
 }
 
@@ -165,22 +153,18 @@ void Checker::check_replica(const Json& pod, const std::string& what, const Reco
   std::set<std::string> racks = past_.racks(app_of(pod), replica);
   if (racks.empty() && !gang.replicas.contains(replica))
     report(4, what + " starts only a part of its replica");
-  racks.insert(rack_of(server_.get("nodes", node_of(pod))));
+  racks.insert(past_.node(node_of(pod)).rack);
   if (racks.size() == 1) return network_.pass(kInOneRack);
-  if (on_changed_nodes_.contains(app_of(pod))) return network_.pass(kRackChanged);
+  if (gang.has_relabeled_node) return network_.pass(kRackChanged);
   report(1, what + " leaves the rack of its replica");
 }
 
-void Checker::check_tree(const Json& group, const Json& gang, bool may_be_passed, Usage& used) {
+void Checker::check_tree(const Json& group, const Json& gang, Holders holders, Usage& used) {
   const PodsByLeaf runs = past_.count_by_leaf(is_running), live = past_.count_by_leaf(is_live);
   const bool may_lack_nodes = number(group, {"spec", "stalenessGracePeriod"}) < 0 &&
                               open_slots(slots_of(admission_of(gang))) > 0;
   if (may_lack_nodes) return;
   if (runs != slots_by_leaf(gang)) report(5, "the pods of the PodGroup differ from its slots");
-  std::map<std::string, std::int64_t> empty_nodes;  // by rack
-  for (const auto& [name, node] : server_.all("nodes"))
-    empty_nodes[rack_of(node)] +=
-        pool_of(node) == "gpu" && is_healthy(node) && used.by_node[name] == 0 ? 1 : 0;
   for (const std::string& name : workloads_.pods_of(name_of(group))) {
     const Json& pod = server_.get("pods", name);
     if (!is_live(pod) || is_running(pod)) continue;
@@ -193,15 +177,23 @@ void Checker::check_tree(const Json& group, const Json& gang, bool may_be_passed
       if (replica_of(leaf) == replica) added += pods - std::exchange(grown[leaf], pods);
     }
     const std::set<std::string> racks = past_.racks(name_of(group), replica);
-    const bool has_rack =
-        std::any_of(empty_nodes.begin(), empty_nodes.end(), [&](const auto& each) {
-          return each.second >= added && (racks.empty() || racks == std::set{each.first});
-        });
-    const bool has_room =
-        has_rack && whole_replicas(group, grown).at(replica) && has_enough_replicas(group, grown) &&
-        free_quota(text(group, {"metadata", "labels", kQueueLabel}), used) >= added * gpus_of(pod);
-    network_.pass(has_room ? kBehindHolder : kDoesNotFit);
-    if (has_room && !may_be_passed) report(5, "the replica " + replica + " fits");
+    const FitTest has_room = [&](Usage& taken) {
+      std::map<std::string, std::int64_t> empty_nodes;  // by rack
+      for (const auto& [key, node] : server_.all("nodes")) {
+        const bool is_empty = pool_of(node) == "gpu" && is_healthy(node) && taken.by_node[key] == 0;
+        if (is_empty && (racks.empty() || racks == std::set{rack_of(node)}))
+          ++empty_nodes[rack_of(node)];
+      }
+      return std::any_of(empty_nodes.begin(), empty_nodes.end(),
+                         [&](const auto& each) { return each.second >= added; }) &&
+             free_quota(text(group, {"metadata", "labels", kQueueLabel}), taken) >=
+                 added * gpus_of(pod);
+    };
+    const bool fits_now = whole_replicas(group, grown).at(replica) &&
+                          has_enough_replicas(group, grown) && has_room(used);
+    network_.pass(fits_now ? kBehindHolder : kDoesNotFit);
+    if (fits_now && !can_hold_back(holders, used, has_room))
+      report(5, "the replica " + replica + " fits");
   }
 }
 
@@ -221,30 +213,27 @@ void Checker::check_node(const std::string& name, std::int64_t gpus, const Json&
   report(1, what + " ignores the GPUs, the cordon or a taint of the node");
 }
 
-void Checker::check_siblings(const Json& pod, const std::string& what, std::int64_t slots) {
+void Checker::check_siblings(const Json& pod, const std::string& what, const Recorded& gang) {
   std::set<std::string> racks;
   std::int64_t released = 0;
-  bool has_loner = false;  // An orphan that starts by itself may take any rack.
   for (const std::string& name : workloads_.pods_of(app_of(pod))) {
     const Json& each = server_.get("pods", name);
     if (node_of(each).empty() || is_terminating(each)) continue;
     ++released;
-    has_loner = has_loner ||
-                text(each, {"metadata", "annotations", "tessera.dev/gang"}).starts_with("pod-");
     if (is_spread(pod) && name != name_of(pod) && node_of(each) == node_of(pod))
       report(1, what + " breaks its spread constraint");
     if (index_of(each) < size_of(workloads_.owner(app_of(pod))) && part_of(each) == part_of(pod))
-      racks.insert(rack_of(server_.get("nodes", node_of(each))));
+      racks.insert(past_.node(node_of(each)).rack);
   }
   if (racks.size() <= 1) {
     network_.pass(kInOneRack);
-  } else if (has_loner || on_changed_nodes_.contains(app_of(pod))) {
-    network_.pass(has_loner ? kHasOrphan : kRackChanged);
+  } else if (gang.has_relabeled_node) {
+    network_.pass(kRackChanged);
   } else {
     report(1, what + " leaves the required rack");
   }
-  if (released == 1 && slots < past_.workload(app_of(pod)).least)
-    report(4, what + " starts a gang with " + std::to_string(slots) + " slots");
+  if (released == 1 && gang.slots < past_.workload(app_of(pod)).least)
+    report(4, what + " starts a gang with " + std::to_string(gang.slots) + " slots");
 }
 
 /// A replacement may start while its predecessor terminates, or is on a node that was deleted.
@@ -302,8 +291,8 @@ bool Checker::fits(const Json& owner, Usage& used) {
   std::map<std::string, std::int64_t> room;  // in pods, by rack
   for (const auto& [name, node] : server_.all("nodes")) {
     if (!is_usable(node) || !past_.may_use(pod, node)) continue;
-    const std::int64_t pods =
-        (number(node, {"status", "allocatable", kGpu}) - used.by_node[name]) / gpus;
+    const std::int64_t pods = std::max<std::int64_t>(
+        0, (number(node, {"status", "allocatable", kGpu}) - used.by_node[name]) / gpus);
     room[rack_of(node)] += is_spread(pod) ? std::min<std::int64_t>(pods, 1) : pods;
   }
   const std::int64_t slice = number(pod, {"metadata", "annotations", kSliceAnnotation});
@@ -313,18 +302,24 @@ bool Checker::fits(const Json& owner, Usage& used) {
   return pods >= least_pods(owner);
 }
 
-/// Returns the Jobs and StatefulSets of the other queues in the cohort that run whole, have no
-/// budget, and have fewer GPUs. The smallest come first.
+/// Returns true for a Job or StatefulSet that runs whole, and has no budget.
+bool Checker::is_plain_victim(const Json& gang) {
+  return is_admitted(gang) && text(gang, {"status", "reason"}).empty() &&
+         !workloads_.owner(owner_of(gang)).is_null() &&
+         server_.get("poddisruptionbudgets", owner_of(gang)).is_null();
+}
+
+/// Returns the plain victims of the other queues in the cohort that have fewer GPUs. The smallest
+/// come first.
 std::vector<Checker::Borrower> Checker::borrowers(const std::string& queue,
                                                   std::int64_t below_gpus) {
   std::vector<Borrower> all;
   for (const auto& [key, gang] : server_.all("gangs")) {
     const std::string& name = owner_of(gang);
     Borrower own{text(admission_of(gang), {"clusterQueue"}), 0, {}};
-    const bool is_plain = is_admitted(gang) && text(gang, {"status", "reason"}).empty() &&
-                          !workloads_.owner(name).is_null() &&
-                          server_.get("poddisruptionbudgets", name).is_null();
-    if (!is_plain || own.queue == queue || !past_.may_reclaim(queue, own.queue, kNever)) continue;
+    if (!is_plain_victim(gang) || own.queue == queue ||
+        !past_.may_reclaim(queue, own.queue, kNever))
+      continue;
     for (const std::string& each : workloads_.pods_of(name)) {
       const Json& pod = server_.get("pods", each);
       if (!is_running(pod)) continue;
@@ -349,7 +344,7 @@ bool Checker::could_reclaim(const Json& owner, Usage used, std::span<const Borro
   return could_reclaim(owner, std::move(used), borrowers.subspan(1));
 }
 
-void Checker::check_reclaim(const Json& owner, const Json& gang, bool may_be_passed, Usage& used) {
+void Checker::check_reclaim(const Json& owner, const Json& gang, Holders holders, Usage& used) {
   const std::string& queue = text(owner, {"metadata", "labels", kQueueLabel});
   const std::int64_t gpus = least_pods(owner) * gpus_of(workloads_.next_pod(owner, 0));
   const bool is_within_quota = !server_.get("clusterqueues", queue).is_null() &&
@@ -357,25 +352,98 @@ void Checker::check_reclaim(const Json& owner, const Json& gang, bool may_be_pas
                                std::max(used.by_queue[queue], past_.charged_gpus()[queue]) + gpus <=
                                    nominal_gpus(queues_[queue]);
   if (!is_within_quota) return;
-  if (!could_reclaim(owner, used, borrowers(queue, gpus))) return network_.pass(kCannotReclaim);
-  if (may_be_passed) return network_.pass(kReclaimBehindHolder);
+  const FitTest reclaims = [&, victims = borrowers(queue, gpus)](Usage& taken) {
+    return could_reclaim(owner, taken, victims);
+  };
+  if (!reclaims(used)) return network_.pass(kCannotReclaim);
+  if (can_hold_back(holders, used, reclaims)) return network_.pass(kBehindHolder);
   if (text(gang, {"status", "message"}).ends_with("would not free enough whole racks"))
     return network_.pass(kReclaimMissed);
   report(5, name_of(owner) + " could reclaim its quota");
 }
 
+/// A gang that would be within its nominal quota without the lower priorities of its queue evicts
+/// them.
+void Checker::check_preemption(const Json& owner, const Json& gang, Holders holders, Usage used) {
+  const std::string& queue = text(owner, {"metadata", "labels", kQueueLabel});
+  const Json pod = workloads_.next_pod(owner, 0);
+  const bool has_paused = text(gang, {"status", "message"}).ends_with("an eviction was refused");
+  if (server_.get("clusterqueues", queue).is_null() || !pod["spec"].contains("priority") ||
+      has_paused)
+    return;
+  std::int64_t victims = 0;
+  for (const auto& [name, other] : server_.all("gangs")) {
+    const bool is_lower = text(admission_of(other), {"clusterQueue"}) == queue &&
+                          priority_of(other) < number(pod, {"spec", "priority"});
+    if (!is_lower || !is_plain_victim(other)) continue;
+    ++victims;
+    for (const RecordedSlot& slot : slots_of(admission_of(other))) {
+      used.by_node[slot.node] -= slot.gpus;
+      used.by_queue[queue] -= slot.gpus;
+    }
+  }
+  if (victims == 0) return;
+  const FitTest fits_then = [&](Usage& taken) {
+    return taken.by_queue[queue] + least_pods(owner) * gpus_of(pod) <=
+               nominal_gpus(queues_[queue]) &&
+           fits(owner, taken);
+  };
+  if (!fits_then(used)) return network_.pass(kCannotPreempt);
+  if (can_hold_back(holders, used, fits_then)) return network_.pass(kBehindHolder);
+  report(5, name_of(owner) + " could preempt in its queue");
+}
+
+/// Adds the slots that have no pod, and the nodes that are held for open slots.
+void Checker::add_held_room(Usage& used) {
+  for (const auto& [node, gpus] : past_.booked_gpus())
+    used.by_node[node] = std::max(used.by_node[node], gpus);
+  for (const auto& [queue, gpus] : past_.charged_gpus())
+    used.by_queue[queue] = std::max(used.by_queue[queue], gpus);
+  for (const auto& [name, gang] : server_.all("gangs")) {
+    for (const std::string& node : hosts_in(promise_of(gang))) used.by_node[node] += kGpusPerNode;
+  }
+}
+
+/// A Gang does not name its reserved hosts, so this tries each set that its pods could use.
+bool Checker::can_hold_back(Holders holders, const Usage& used, const FitTest& fits) {
+  if (Usage taken = used; holders.empty()) return !fits(taken);
+  const Json& holder = *holders.front();
+  const std::string app = app_of_gang(holder);
+  std::vector<Json> pods;  // Those of a StatefulSet may differ from its present template.
+  for (const std::string& name : workloads_.pods_of(app)) pods.push_back(server_.get("pods", name));
+  if (!workloads_.owner(app).is_null())
+    pods.push_back(workloads_.next_pod(workloads_.owner(app), 0));
+  std::map<std::string, std::vector<std::string>> domains;
+  for (const auto& node : server_.all("nodes")) {
+    const auto may_use = [&](const Json& pod) { return past_.may_use(pod, node.second); };
+    if (std::any_of(pods.begin(), pods.end(), may_use))
+      domains[part_of(pods.back()).empty() ? rack_of(node.second) : ""].push_back(node.first);
+  }
+  for (const auto& [rack, nodes] : domains) {
+    std::vector<bool> is_reserved(nodes.size());
+    std::fill_n(is_reserved.begin(),
+                std::min(std::ssize(nodes), number(holder, {"status", "pods"})), true);
+    do {
+      Usage taken = used;
+      for (std::size_t i = 0; i < nodes.size(); ++i)
+        taken.by_node[nodes[i]] += is_reserved[i] ? kGpusPerNode : 0;
+      if (can_hold_back(holders.subspan(1), taken, fits)) return true;
+    } while (std::prev_permutation(is_reserved.begin(), is_reserved.end()));
+  }
+  return false;
+}
+
 void Checker::check_progress() {
   std::map<std::string, Json> gangs;
-  // A reservation, or the empty slot of a service, may hold back another gang that fits.
-  std::set<std::string> holders;
-  for (const auto& [name, gang] : server_.all("gangs")) {
-    const std::string& owner = owner_of(gang);
-    gangs[owner] = gang;
-    const bool has_owner = !workloads_.owner(owner).is_null() || groups_.contains(owner);
-    if (!text(gang, {"status", "requeueState", "startsAt"}).empty() ||
-        (has_owner && slots_in(gang) > past_.running(owner)))
-      holders.insert(owner);
-  }
+  for (const auto& [name, gang] : server_.all("gangs")) gangs[owner_of(gang)] = gang;
+  const auto holders_beside = [&](const std::string& owner) {
+    std::vector<const Json*> holders;
+    for (const auto& [name, gang] : gangs) {
+      if (name != owner && !text(gang, {"status", "requeueState", "startsAt"}).empty())
+        holders.push_back(&gang);
+    }
+    return holders;
+  };
   for (const auto& [name, pod] : server_.all("pods")) {
     if (node_of(pod).empty() && !has_ended(pod) &&
         text(gangs[gangs.contains(name) ? name : owner_of(pod)], {"status", "reason"}).empty())
@@ -386,13 +454,14 @@ void Checker::check_progress() {
   }
   changed_nodes_.clear();
   Usage used = usage();
+  add_held_room(used);
   for (const char* resource : {"jobs", "statefulsets"}) {
     for (const auto& [name, owner] : server_.all(resource))
-      check_workload(owner, gangs[name], holders.size() > holders.count(name), used);
+      check_workload(owner, gangs[name], holders_beside(name), used);
   }
   for (const auto& [name, group] : server_.all("podgroups")) {
     const bool is_native = !field(group, {"spec", "schedulingPolicy"}).is_null();
-    if (!is_native) check_tree(group, gangs[name], holders.size() > holders.count(name), used);
+    if (!is_native) check_tree(group, gangs[name], holders_beside(name), used);
   }
 }
 
@@ -407,7 +476,7 @@ void Checker::check_usage(const std::map<std::string, std::int64_t>& planned) {
   }
 }
 
-void Checker::check_workload(const Json& owner, const Json& gang, bool may_be_passed, Usage& used) {
+void Checker::check_workload(const Json& owner, const Json& gang, Holders holders, Usage& used) {
   const std::string &phase = text(gang, {"status", "phase"}),
                     &reason = text(gang, {"status", "reason"});
   const std::string what = name_of(owner) + " (" + phase + ", " + reason + ")";
@@ -429,8 +498,10 @@ void Checker::check_workload(const Json& owner, const Json& gang, bool may_be_pa
   if (slots == 0 && gang.is_object() && gang["spec"]["active"] == true) {
     const bool has_room = fits(owner, used);
     network_.pass(has_room ? kBehindHolder : kDoesNotFit);
-    if (has_room && !may_be_passed) report(5, what + " fits");
-    if (!has_room) check_reclaim(owner, gang, may_be_passed, used);
+    if (has_room && !can_hold_back(holders, used, [&](Usage& taken) { return fits(owner, taken); }))
+      report(5, what + " fits");
+    if (!has_room) check_reclaim(owner, gang, holders, used);
+    if (!has_room) check_preemption(owner, gang, holders, used);
   }
   if (text(gang, {"status", "ready"}) !=
       std::to_string(runs) + "/" + std::to_string(wanted_pods(owner)))

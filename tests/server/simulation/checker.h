@@ -5,6 +5,7 @@
 
 #include <span>
 
+#include "tests/server/simulation/deadline_checker.h"
 #include "tests/server/simulation/repair_checker.h"
 #include "tests/server/simulation/restart_checker.h"
 #include "tests/server/simulation/stop_checker.h"
@@ -26,6 +27,10 @@ class Checker {
   void check_repairs() { repairs_.emplace(network_, workloads_, past_); }
   /// From now on it checks guarantee 9.
   void check_restarts() { restarts_.emplace(network_, workloads_, past_); }
+  /// From now on it checks that no wait outlasts its deadline.
+  void check_deadlines(const ReplicaOptions& options) {
+    deadlines_.emplace(network_, workloads_, past_, options);
+  }
   /// From now on it does not check guarantee 2.
   void ignore_quota() { checks_quota_ = false; }
   /// Returns true if the running pod can take its whole node without harm to any workload.
@@ -53,6 +58,7 @@ class Checker {
     std::int64_t slots = 0;
     std::set<std::string>
         replicas;  // These replicas of a PodGroup have had slots for their minimum.
+    bool has_relabeled_node = false;
   };
 
   /// A running workload of another queue.
@@ -62,6 +68,9 @@ class Checker {
     std::map<std::string, std::int64_t> by_node;
   };
 
+  using FitTest = std::function<bool(Usage&)>;
+  using Holders = std::span<const Json* const>;  // Their Gangs show a reserved start.
+
   void follow(const std::string& resource, const Json& before, const Json& after);
   void note_record(const Json& gang);
   void check_node(const std::string& name, std::int64_t gpus, const Json& pod,
@@ -69,16 +78,21 @@ class Checker {
   void check_release(const Json& pod);
   void check_rank(const Json& pod, const std::string& what, const Recorded& gang);
   void check_place(const Json& pod, const std::string& what);
-  void check_siblings(const Json& pod, const std::string& what, std::int64_t slots);
+  void check_siblings(const Json& pod, const std::string& what, const Recorded& gang);
   void check_replica(const Json& pod, const std::string& what, const Recorded& gang);
-  void check_tree(const Json& group, const Json& gang, bool may_be_passed, Usage& used);
-  void check_workload(const Json& owner, const Json& gang, bool may_be_passed, Usage& used);
+  void check_tree(const Json& group, const Json& gang, Holders holders, Usage& used);
+  void check_workload(const Json& owner, const Json& gang, Holders holders, Usage& used);
   Usage usage();
+  void add_held_room(Usage& used);
+  /// Returns true if the holders can have reserved hosts without which the test fails.
+  bool can_hold_back(Holders holders, const Usage& used, const FitTest& fits);
   std::int64_t free_quota(const std::string& queue, Usage& used);
   bool fits(const Json& owner, Usage& used);
   std::vector<Borrower> borrowers(const std::string& queue, std::int64_t below_gpus);
   bool could_reclaim(const Json& owner, Usage used, std::span<const Borrower> borrowers);
-  void check_reclaim(const Json& owner, const Json& gang, bool may_be_passed, Usage& used);
+  bool is_plain_victim(const Json& gang);
+  void check_preemption(const Json& owner, const Json& gang, Holders holders, Usage used);
+  void check_reclaim(const Json& owner, const Json& gang, Holders holders, Usage& used);
 
   Network& network_;
   FakeApiServer& server_;
@@ -87,12 +101,12 @@ class Checker {
   std::map<std::string, std::string> charged_;  // This has the queue of each released pod.
   ClusterPast past_{network_, workloads_};
   std::optional<StopChecker> stops_;
+  std::optional<DeadlineChecker> deadlines_;
   std::optional<RepairChecker> repairs_;
   std::optional<RestartChecker> restarts_;
-  std::set<std::string> on_changed_nodes_;  // These workloads had a slot on one of the next.
-  std::set<std::string> changed_nodes_;     // They have changed their rack, or were deleted.
-  std::map<std::string, Json> queues_;      // The quota of a deleted queue still counts.
-  std::map<std::string, Json> groups_;      // Each PodGroup has all subgroups that it has ever had.
+  std::set<std::string> changed_nodes_;  // They have changed their rack, or were deleted.
+  std::map<std::string, Json> queues_;   // The quota of a deleted queue still counts.
+  std::map<std::string, Json> groups_;   // Each PodGroup has all subgroups that it has ever had.
   bool checks_quota_ = true;
 };
 

@@ -24,8 +24,10 @@ void ClusterPast::follow(const std::string& resource, const Json& before, const 
   const auto differs = [&](Path path) { return field(before, path) != field(after, path); };
   // The status of their budget decides which idle checks a preemptor can count on.
   const bool frees_other_checks = name_of(object) == "idle" && differs({"status"});
-  if (before.is_null() || after.is_null() || differs({"spec"}) || frees_other_checks)
-    by_resource_[resource] = loop_.now();
+  const bool is_set_up = loop_.now() == began_;
+  if (!is_set_up &&
+      (before.is_null() || after.is_null() || differs({"spec"}) || frees_other_checks))
+    changed_[resource + "/" + name_of(object)] = loop_.now();
   if (resource == "priorityclasses") {
     for (const auto& [name, past] : by_workload_) note_workload(name);
   }
@@ -47,7 +49,7 @@ bool ClusterPast::may_reclaim(const std::string& own, const std::string& other,
   const std::string& cohort = text(server_.get("clusterqueues", own), {"spec", "cohortName"});
   return !cohort.empty() &&
          cohort == text(server_.get("clusterqueues", other), {"spec", "cohortName"}) &&
-         borrowed_.try_emplace(other, kNever).first->second >= since;
+         borrowed_[other] >= since;
 }
 
 bool ClusterPast::may_displace(const WorkloadPast& gang, const WorkloadPast& victim,
@@ -79,12 +81,10 @@ void ClusterPast::note_lost_nodes() {
 
 void ClusterPast::note_charges() {
   std::map<std::string, std::int64_t> charged = charged_gpus();
-  for (const auto& [name, queue] : server_.all("clusterqueues"))
-    note(borrowed_.try_emplace(name, kNever).first->second, charged[name] > nominal_gpus(queue));
-  for (const auto& [queue, gpus] : charged_) {
-    if (gpus > charged[queue]) refunds_.push_back({loop_.now(), queue, gpus - charged[queue]});
+  for (const auto& [name, queue] : server_.all("clusterqueues")) {
+    note(borrowed_[name], charged[name] > nominal_gpus(queue));
+    note(within_quota_[name], charged[name] <= nominal_gpus(queue));
   }
-  charged_ = std::move(charged);
 }
 
 void ClusterPast::note_idle_checks() {
@@ -99,7 +99,10 @@ void ClusterPast::note_idle_checks() {
 
 void ClusterPast::note_node(const Json& before, const Json& after) {
   NodePast& past = by_node_[name_of(after.is_null() ? before : after)];
-  by_resource_["nodes"] = past.changed = past.usage_changed = loop_.now();
+  past.changed = past.usage_changed = loop_.now();
+  if (!before.is_null() && !after.is_null() && rack_of(before) != rack_of(after))
+    past.relabeled = loop_.now();
+  if (!after.is_null()) past.rack = rack_of(after);
   note(past.drained, after.is_null() || field(after, {"spec", "unschedulable"}) == true);
   note(past.unhealthy, !is_healthy(after));
   if (before.is_null() == after.is_null()) return;
@@ -111,6 +114,8 @@ void ClusterPast::note_pod(const Json& before, const Json& after) {
   if (is_idle_check(before) || is_idle_check(after)) return;
   const std::string from = node_of(before), to = node_of(after);
   if (from != to) by_node_[from].usage_changed = by_node_[to].usage_changed = loop_.now();
+  if (!is_terminating(before) && is_terminating(after)) terminated_[name_of(after)] = loop_.now();
+  if (before.is_null()) by_workload_[app].created_pod = loop_.now();
   if (from.empty() && !to.empty()) by_workload_[app].started_pod = loop_.now();
   // A Workload of Kueue is admitted without its pods.
   const bool depends_on_pods = server_.get("workloads", app).is_null();
@@ -123,6 +128,12 @@ void ClusterPast::note_gang(const Json& before, const Json& after) {
   if (field(before, {"spec", "active"}) == false || field(after, {"spec", "active"}) == false)
     note(by_workload_[app_of_gang(after.is_null() ? before : after)].inactive,
          field(after, {"spec", "active"}) == false);
+  const std::vector<std::string> old = hosts_in(admission_of(before)),
+                                 held = hosts_in(admission_of(after));
+  for (const std::string& node : held) {
+    if (std::count(held.begin(), held.end(), node) > std::count(old.begin(), old.end(), node))
+      got_slot_[app_of_gang(after) + "/" + node] = loop_.now();
+  }
   for (const auto part : {admission_of, promise_of}) {
     if (part(before) == part(after)) continue;
     for (const Json* gang : {&before, &after}) {
@@ -142,7 +153,7 @@ void ClusterPast::note_kueue_workload(const Json& before, const Json& after) {
       wants_to_run(before) != wants_to_run(after) ||
       field(before, {"spec", "priority"}) != field(after, {"spec", "priority"});
   if (!before.is_null() && asks_otherwise) past.changed = loop_.now();
-  note(past.waited, wants_to_run(after) && !is_true(after, "QuotaReserved"));
+  note_waiting(past, wants_to_run(after) && !is_true(after, "QuotaReserved"));
   if (after.is_null()) return;
   past.priorities.insert(number(after, {"spec", "priority"}));
   past.queues.insert(text(after, {"spec", "queueName"}));
@@ -157,6 +168,7 @@ void ClusterPast::note_workload(const std::string& name) {
   WorkloadPast& past = by_workload_[name];
   const std::int64_t runs = running(name);
   std::int64_t succeeded = 0;  // The Job may not have counted these yet.
+  std::int64_t live = 0;
   bool has_unbound = false, has_waiting = false;
   std::int64_t staying = runs;  // The controller is about to delete the pods that were scaled away.
   const std::int64_t ranks =
@@ -165,15 +177,15 @@ void ClusterPast::note_workload(const std::string& name) {
     const Json& pod = server_.get("pods", each);
     staying -= !owner.is_null() && is_running(pod) && index_of(pod) >= ranks ? 1 : 0;
     succeeded += text(pod, {"status", "phase"}) == "Succeeded" ? 1 : 0;
+    live += is_live(pod) ? 1 : 0;
     if (!is_live(pod) || !text(pod, {"spec", "nodeName"}).empty()) continue;
     (node_of(pod).empty() ? has_waiting : has_unbound) = true;
   }
   const Json& spec = field(owner, {"spec", "template", "spec"});
   const bool lacks_claim =
       text(spec, {"volumes", "persistentVolumeClaim", "claimName"}) == "missing";
-  note(past.waited, (runs < wanted_pods(owner) || has_waiting) && !lacks_claim);
+  note_waiting(past, (runs < wanted_pods(owner) || has_waiting) && !lacks_claim);
   note(past.suspended, field(owner, {"spec", "suspend"}) == true);
-  past.staying = staying;
   const bool is_incomplete =
       is_service(owner) ? staying <= 0 : staying < least_pods(owner) || has_unbound;
   note_incomplete(past, is_incomplete);
@@ -181,6 +193,7 @@ void ClusterPast::note_workload(const std::string& name) {
   if (has_orphans) past.fewest_gpus = std::min(past.fewest_gpus, kGpusPerNode);
   if (owner.is_null()) return;
   past.least = std::min(past.least, least_pods(owner) - succeeded);
+  note(past.had_pods, live + succeeded >= least_pods(owner));
   note_size(past, owner, succeeded);
   note_terms(past, owner, spec);
 }
@@ -201,7 +214,7 @@ void ClusterPast::note_tree(const Json& group) {
   const PodsByLeaf runs = count_by_leaf([this](const Json& pod) {
     return is_running(pod) && !server_.get("nodes", node_of(pod)).is_null();
   });
-  note(past.waited, runs != count_by_leaf(is_live));
+  note_waiting(past, runs != count_by_leaf(is_live));
   for (const auto& [replica, is_whole] : whole_replicas(group, runs))
     note_incomplete(by_replica_[replica], !is_whole);
   note_incomplete(past, !has_enough_replicas(group, runs));
@@ -217,6 +230,11 @@ PodsByLeaf ClusterPast::count_by_leaf(const std::function<bool(const Json&)>& co
     if (const Json& pod = server_.get("pods", name); counts(pod)) ++pods[leaf_of(pod)];
   }
   return pods;
+}
+
+void ClusterPast::note_waiting(WorkloadPast& past, bool waits) {
+  if (waits && past.waited != kStill) past.waited_since = loop_.now();
+  note(past.waited, waits);
 }
 
 void ClusterPast::note_incomplete(WorkloadPast& past, bool is_incomplete) {
@@ -279,7 +297,10 @@ std::map<std::string, std::int64_t> ClusterPast::booked_gpus() {
   for (const auto& [name, pod] : server_.all("pods")) {
     const std::string node = node_of(pod);
     if (is_idle_check(pod)) continue;
-    if (!node.empty() && !empty_slots.extract({app_of(pod), node})) booked[node] += gpus_of(pod);
+    const bool predates_slot =
+        is_terminating(pod) && terminated_[name] < got_slot_[app_of(pod) + "/" + node];
+    if (!node.empty() && (predates_slot || !empty_slots.extract({app_of(pod), node})))
+      booked[node] += gpus_of(pod);
   }
   return booked;
 }
@@ -303,12 +324,6 @@ std::map<std::string, std::int64_t> ClusterPast::charged_gpus() {
     if (!node_of(pod).empty() && !empty_slots.extract({app_of(pod), node_of(pod)}))
       charged[text(pod, {"metadata", "annotations", "tessera.dev/cluster-queue"})] += gpus_of(pod);
   }
-  return charged;
-}
-
-std::map<std::string, std::int64_t> ClusterPast::charged_since(std::int64_t time) {
-  std::map<std::string, std::int64_t> charged = charged_gpus();
-  for (const Refund& each : refunds_) charged[each.queue] += each.time >= time ? each.gpus : 0;
   return charged;
 }
 

@@ -10,22 +10,44 @@ namespace tessera::simulation {
 
 inline constexpr std::int64_t kNever = INT64_MIN, kStill = INT64_MAX;
 
+/// A name without an entry has the time kNever. The leader's horizon can be negative, so 0 is a
+/// time.
+class LastTimes {
+ public:
+  std::int64_t& operator[](const std::string& name) {
+    return times_.try_emplace(name, kNever).first->second;
+  }
+  std::set<std::string> since(std::int64_t time) const {
+    std::set<std::string> names;
+    for (const auto& [name, last] : times_) {
+      if (last >= time && last != kNever) names.insert(name);
+    }
+    return names;
+  }
+
+ private:
+  std::map<std::string, std::int64_t> times_;
+};
+
 struct WorkloadPast {
   std::int64_t least = INT64_MAX;  // This is the lowest minimum size that it has had.
   std::set<std::int64_t> priorities;
   std::set<std::string> queues;
   std::int64_t changed = kNever;  // Its object changed, or one of its pods ended.
   std::int64_t waited = kNever, started_pod = kNever, suspended = kNever, inactive = kNever;
+  std::int64_t waited_since = kNever;  // Its latest wait began at this time.
+  std::int64_t created_pod = kNever;
+  std::int64_t had_pods = kNever;  // Enough of its pods existed for its minimum size.
   std::int64_t incomplete = kNever, incomplete_since = kNever;
   std::int64_t lost_node = kNever;  // A slot was on a broken node, and it was not whole since.
   /// The GPUs of its minimum size were never below the first, and never above the second.
   std::int64_t fewest_gpus = INT64_MAX, most_gpus = 0;
-  std::int64_t staying = 0;  // This counts the running pods that its owner still wants.
 };
 
 struct NodePast {
   std::int64_t changed = kNever, usage_changed = kNever;
-  std::int64_t unhealthy = kNever;
+  std::int64_t unhealthy = kNever, relabeled = kNever;
+  std::string rack;               // A deleted node keeps it.
   std::int64_t drained = kNever;  // It was cordoned or deleted.
   std::int64_t guarded = kNever;  // It had an idle check that a budget covers.
 };
@@ -38,14 +60,18 @@ class ClusterPast {
   const WorkloadPast& workload(const std::string& name) { return by_workload_[name]; }
   /// Only the times of being incomplete are set for a replica of the TreeService.
   const WorkloadPast& replica(const std::string& name) { return by_replica_[name]; }
+  const std::map<std::string, NodePast>& nodes() const { return by_node_; }
   const NodePast& node(const std::string& name) { return by_node_[name]; }
-  /// Returns when an object of that resource last came, went or got another spec.
-  std::int64_t changed(const std::string& resource) {
-    return by_resource_.try_emplace(resource, kNever).first->second;
+  /// Returns when the object last came, went or got another spec.
+  std::int64_t changed(const std::string& resource, const std::string& name) {
+    return changed_[resource + "/" + name];
   }
 
   /// Returns true if the other queue is in the same cohort, and has borrowed since that time.
   bool may_reclaim(const std::string& own, const std::string& other, std::int64_t since);
+  bool has_borrowed_throughout(const std::string& queue, std::int64_t since) {
+    return within_quota_[queue] < since;
+  }
 
   void set_protected_gpus(std::int64_t gpus) { protected_gpus_ = gpus; }
   std::int64_t protected_gpus() const { return protected_gpus_; }
@@ -62,19 +88,11 @@ class ClusterPast {
   std::map<std::string, std::int64_t> booked_gpus();
   /// Returns by queue at least the GPUs that admissions, promises and pods are charged for.
   std::map<std::string, std::int64_t> charged_gpus();
-  /// Returns charged_gpus() together with the GPUs that the queues have given back since that time.
-  std::map<std::string, std::int64_t> charged_since(std::int64_t time);
   /// Returns true if the queue can get that many GPUs more without borrowing.
   bool has_own_quota(const std::string& queue, std::int64_t gpus,
                      std::map<std::string, std::int64_t> charged);
 
  private:
-  struct Refund {
-    std::int64_t time = 0;
-    std::string queue;
-    std::int64_t gpus = 0;
-  };
-
   void follow(const std::string& resource, const Json& before, const Json& after);
   void note_charges();
   void note_idle_checks();
@@ -86,6 +104,7 @@ class ClusterPast {
   bool is_broken(const std::string& node);
   void note_lost_nodes();
   void note_tree(const Json& group);
+  void note_waiting(WorkloadPast& past, bool waits);
   void note_incomplete(WorkloadPast& past, bool is_incomplete);
   void note_terms(WorkloadPast& past, const Json& owner, const Json& spec);
   void note_kueue_workload(const Json& before, const Json& after);
@@ -97,10 +116,11 @@ class ClusterPast {
   EventLoop& loop_ = network_.loop;
   FakeApiServer& server_ = network_.server;
   Workloads& workloads_;
+  const std::int64_t began_ = loop_.now();
   std::map<std::string, WorkloadPast> by_workload_, by_replica_;
   std::map<std::string, NodePast> by_node_;
-  std::map<std::string, std::int64_t> by_resource_, borrowed_, charged_;
-  std::vector<Refund> refunds_;
+  LastTimes changed_, borrowed_, within_quota_;
+  LastTimes terminated_, got_slot_;  // by pod, and by "WORKLOAD/NODE"
   std::int64_t protected_gpus_ = 0;
 };
 

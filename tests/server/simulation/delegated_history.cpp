@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view kAtRest = "waiting Workload at rest";
 constexpr Verdict kLacksRoom{kAtRest, "it does not fit"},
-    kHeldBack{kAtRest, "the reservation of another Workload may be in its way", 6},
+    kHeldBack{kAtRest, "it fits only on hosts that may be reserved", 6},
     kNotRetried{kAtRest, "Kueue's rounds retry it only after an event in its own cohort", 2},
     kOverbookedEarlier{kAtRest, "the leader has inherited an overbooking", 0.5};
 
@@ -32,9 +32,7 @@ class DelegatedHistory : public FailoverHistory {
     options_.profile = loop.one_of<std::string>({"hasty", "kueue-0.19", "reserving", "patient"});
     options_.settings.lease_duration = 5 * kSecond;
     if (shares_by_use) share_by_use(options_);
-    if (options_.profile == "kueue-0.19" && !in_cohort) may_leave_room_ = kNotRetried;
-    if (options_.profile == "reserving" || options_.profile == "patient")
-      may_leave_room_ = kHeldBack;
+    retries_by_cohort_ = options_.profile == "kueue-0.19" && !in_cohort;
     checker.check_stops(options_.profile != "kueue-0.19");
     calm_ = loop.percent(35);
     const auto rate = [this] { return calm_ ? 0 : loop.one_of<std::int64_t>({0, 0, 1, 4, 15}); };
@@ -130,48 +128,58 @@ class DelegatedHistory : public FailoverHistory {
         checker.report(6, name + " waits without an Event");
       } else if (!fits(name, pods)) {
         network.pass(kLacksRoom);
-      } else if (may_leave_room_ && has_other_waiting(name)) {
-        network.pass(*may_leave_room_);
+      } else if (retries_by_cohort_) {
+        network.pass(kNotRetried);
+      } else if (can_be_held_back(name, pods)) {
+        network.pass(kHeldBack);
       } else {
         checker.report(5, name + " waits although it fits");
       }
     }
   }
 
-  /// Without one, only Kueue's rounds can leave room unused.
-  bool has_other_waiting(const std::string& name) {
-    const auto& all = server.all("workloads");
-    return options_.profile == "kueue-0.19" ||
-           std::any_of(all.begin(), all.end(), [&](const auto& each) {
-             return each.first != name && !is_true(each.second, "QuotaReserved") &&
-                    !is_true(each.second, "Finished");
-           });
+  /// Any other waiting Workload may be the holder, and its hosts are anywhere in one rack.
+  bool can_be_held_back(const std::string& name, std::int64_t pods) {
+    for (const auto& [other, holder] : FakeApiServer::Objects(server.all("workloads"))) {
+      const bool reserves = other != name && !is_true(holder, "QuotaReserved") &&
+                            !is_true(holder, "Finished") &&
+                            field(holder, {"spec", "active"}) != false &&
+                            (options_.profile == "reserving" || options_.profile == "patient");
+      if (reserves && !fits(name, pods, number(holder, {"spec", "podSets", "count"}))) return true;
+    }
+    return false;
   }
 
-  /// It tries each run of nodes that are neighbors by name. The history ends here, so nobody sees
-  /// these admissions.
-  bool fits(const std::string& name, std::int64_t pods) {
+  /// Returns true if it fits even without any `reserved` free nodes of one rack. The history ends
+  /// here, so nobody sees these admissions.
+  bool fits(const std::string& name, std::int64_t pods, std::int64_t reserved = 0) {
+    std::set<std::string> taken;
+    for (const auto& [other, each] : server.all("workloads")) {
+      if (!is_true(each, "QuotaReserved") || is_true(each, "Finished")) continue;
+      for (const std::string& host : hosts_of(each)) taken.insert(host);
+    }
+    std::map<std::string, std::vector<std::string>> free;  // by rack
+    for (const auto& [host, node] : server.all("nodes")) {
+      if (!taken.contains(host)) free[rack_of(node)].push_back(host);
+    }
+    std::erase_if(free, [&](const auto& rack) { return std::ssize(rack.second) < pods; });
+    if (free.empty()) return false;
+    std::vector<std::string> hosts = free.begin()->second;
+    if (free.size() == 1 && std::ssize(hosts) - reserved < pods) return false;
+    hosts.resize(static_cast<std::size_t>(pods));
     const Json waiting = kueue_.workload(name);
     const bool was_calm = std::exchange(calm_, false);
-    bool found = false;
-    for (auto first = nodes_.begin(); !found && nodes_.end() - first >= pods; ++first) {
-      const std::vector<std::string> hosts(first, first + pods);
-      if (std::any_of(hosts.begin(), hosts.end(), [&](const std::string& each) {
-            return rack_of(server.get("nodes", each)) != first->substr(0, first->find('-'));
-          }))
-        continue;
-      kueue_.admit(name, hosts);
-      found = !overbooked_;
-    }
+    kueue_.admit(name, hosts);
+    const bool has_quota = !overbooked_;
     server.put("workloads", waiting);
     calm_ = was_calm;
-    return found;
+    return has_quota;
   }
 
   Kueue kueue_{*this};
   std::vector<std::string> nodes_;
   std::int64_t term_began_ = 0;
-  std::optional<Verdict> may_leave_room_;  // This says why the profile may.
+  bool retries_by_cohort_ = false;
   bool calm_ = false, overbooked_ = false, inherited_ = false;
 };
 

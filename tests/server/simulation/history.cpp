@@ -11,11 +11,12 @@
 namespace tessera::simulation {
 namespace {
 
-constexpr std::int64_t kFaultySeconds = 90;
+enum class Length : std::uint8_t { kUsual, kLong };
 
 class History : public Cluster {
  public:
-  History(std::uint64_t seed, PlantedBug bug) : Cluster(seed), seed_(seed) {
+  History(std::uint64_t seed, PlantedBug bug, Length length)
+      : Cluster(seed), seed_(seed), is_long_(length == Length::kLong) {
     network.bug = bug;
     server.observe(std::bind_front(&History::follow, this));
   }
@@ -31,13 +32,14 @@ class History : public Cluster {
       rare_.emplace(
           *this, [this](auto event) { sometime(std::move(event)); }, options_);
     // A third of the histories have no faults, and a third have only failovers.
-    const std::int64_t third = loop.between(0, 2);
+    const std::int64_t third = loop.between(0, is_long_ ? 1 : 2);
     calm_ = third == 0;
     sound_network_ = third <= 1;
     checker.allow_displacement(options_.protected_gpus);
     checker.check_stops();
     checker.check_repairs();
     checker.check_restarts();
+    checker.check_deadlines(options_);
     const auto rate = [this] {
       return sound_network_ ? 0 : loop.one_of<std::int64_t>({0, 0, 0, 1, 4, 15});
     };
@@ -58,19 +60,22 @@ class History : public Cluster {
     if (seed_ % 4 == 1) prepare_large_failovers();
     if (seed_ % 6 == 0) adapters_.emplace(*this);
     keep_replicas_running();
-    run(kFaultySeconds);
+    run(faulty_time() / kSecond);
     come_to_rest();
   }
 
  private:
+  std::int64_t faulty_time() const { return is_long_ ? 10 * kMaxWait : 90 * kSecond; }
+
   void start_jobs() {
+    if (is_long_) training_.keep_failing();
     if (rare_ && calm_ && seed_ % 14 == 2) return start_with_a_resize();
     for (std::int64_t i = loop.between(2, 12); i > 0; --i)
       sometime([this, i] { submit("job" + std::to_string(i)); });
     for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(nodes_); });
     if (options_.protected_gpus > 0 && loop.percent(70)) {
       training_.start_beside_small_jobs(racks_, rack_size_);
-    } else if (loop.percent(60)) {
+    } else if (is_long_ || loop.percent(60)) {
       training_.start(racks_, rack_size_);
     }
   }
@@ -125,7 +130,7 @@ class History : public Cluster {
     server.set_page_size(loop.one_of<std::size_t>({5, 500}));
     options_.profile = loop.one_of<std::string>({"hasty", "reserving", "patient"});
     if (network.bug == PlantedBug::kNoHeldNodes) options_.open_slots = "Move";
-    if (seed_ % 7 < 2 && options_.open_slots == "Preempt")
+    if (seed_ % 7 < (is_long_ ? 5 : 2) && options_.open_slots == "Preempt")
       options_.protected_gpus = kGpusPerNode * (seed_ % 28 == 0 ? 3 : 2);
     options_.settings.reclaim_ignores_budgets = loop.percent(30);
     options_.settings.lease_duration = loop.one_of<std::int64_t>({5, 15}) * kSecond;
@@ -135,8 +140,8 @@ class History : public Cluster {
   }
 
   /// Runs the event after a random delay, unless the faults have stopped by then.
-  void sometime(std::function<void()> event, std::int64_t within = kFaultySeconds * kSecond) {
-    loop.after(loop.between(0, within), [this, event = std::move(event)] {
+  void sometime(std::function<void()> event, std::optional<std::int64_t> within = {}) {
+    loop.after(loop.between(0, within.value_or(faulty_time())), [this, event = std::move(event)] {
       if (loop.now() < quiet_until_) return sometime(event, kSecond);
       if (!resting_) event();
     });
@@ -386,6 +391,7 @@ class History : public Cluster {
                                   "refused bindings", "a new registration", "rejected pods",
                                   "a reboot", "a reboot", "a reboot", "death", "death", "death"});
     network.note("node " + node + " suffers " + harm);
+    if (is_long_) loop.after(loop.between(10 * kSecond, 2 * kMaxWait), [=, this] { mend(node); });
     if (harm == "a cordon") server.patch("nodes", node, {{"spec", {{"unschedulable", true}}}});
     if (harm == "rejected pods") {
       controllers.set_rejecting(node, true);
@@ -410,6 +416,14 @@ class History : public Cluster {
     sometime([=, this] {
       loop.percent(50) ? controllers.repair_node(node) : server.erase("nodes", node);
     });
+  }
+
+  void mend(const std::string& node) {
+    if (server.get("nodes", node).is_null() || resting_) return;
+    controllers.set_unbindable(node, false);
+    controllers.set_gpus(node, kGpusPerNode);
+    controllers.repair_node(node);
+    server.patch("nodes", node, {{"spec", {{"unschedulable", nullptr}}}});
   }
 
   /// Refuses the lists and watches of one kind for a while, or the writes of Gangs.
@@ -519,6 +533,7 @@ class History : public Cluster {
   }
 
   const std::uint64_t seed_;
+  const bool is_long_;
   ReplicaOptions options_;
   std::optional<IdleChecks> idle_checks_;
   std::optional<Adapters> adapters_;
@@ -533,16 +548,24 @@ class History : public Cluster {
   bool calm_ = false, sound_network_ = false, has_backlog_ = false, resting_ = false;
 };
 
-}  // namespace
-
-Outcome run_history(std::uint64_t seed, PlantedBug bug) {
-  History history(seed, bug);
+Outcome outcome_of(std::uint64_t seed, PlantedBug bug, Length length) {
+  History history(seed, bug, length);
   try {
     history.play();
   } catch (const std::exception& error) {
     history.network.findings.violation = std::string("crash: ") + error.what();
   }
   return {std::move(history.network.findings), std::move(history.network.log)};
+}
+
+}  // namespace
+
+Outcome run_history(std::uint64_t seed, PlantedBug bug) {
+  return outcome_of(seed, bug, Length::kUsual);
+}
+
+Outcome run_long_history(std::uint64_t seed, PlantedBug bug) {
+  return outcome_of(seed, bug, Length::kLong);
 }
 
 }  // namespace tessera::simulation

@@ -20,6 +20,9 @@ struct Outcome : Findings {
 };
 
 Outcome run_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
+/// Plays a history that lasts ten times maxWait. Its long Job fails again and again, and its nodes
+/// are mended. The network has no faults, so the leader's knowledge stays fresh.
+Outcome run_long_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
 /// Plays a history in which Kueue runs, and all queues are delegated.
 Outcome run_delegated_history(std::uint64_t seed);
 /// Plays a history in which gangs order their nodes from an autoscaler.

@@ -100,7 +100,7 @@ std::optional<Answer> Connection::refusal(const Request& request) {
 
 Answer Connection::call(Request request) {
   const std::optional<Answer> refused = refusal(request);
-  if (refused) network_.lag.add_fault(0);
+  if (refused && network_.refusals_are_faults) network_.lag.add_fault(0);
   if (request.verb == "get" && request.resource == "pods") ++network_.pod_reads;
   if (network_.bug == PlantedBug::kRewritesGangs) change_racks(request.body);
   const bool skips_fence = network_.bug == PlantedBug::kNoFence &&
@@ -127,7 +127,7 @@ Answer Connection::call(Request request) {
 
 void Connection::open_watch(std::uint64_t id, const Request& request) {
   if (const auto refused = refusal(request)) {
-    network_.lag.add_fault(0);
+    if (network_.refusals_are_faults) network_.lag.add_fault(0);
     return answer_after(latency(), id, *refused);
   }
   network_.note(process_.identity() + " watch " + request.path);

@@ -69,9 +69,10 @@ struct Network {
   std::function<std::optional<Answer>(const Request&)> intercept = {};
   Lag lag{loop};
   Findings findings = {};
-  bool serves_replica = false;   // A request of a replica is taking effect.
-  bool serves_deletion = false;  // That request is a DELETE.
-  bool denies_releases = false;  // An admission policy denies changes to pods.
+  bool serves_replica = false;      // A request of a replica is taking effect.
+  bool serves_deletion = false;     // That request is a DELETE.
+  bool denies_releases = false;     // An admission policy denies changes to pods.
+  bool refusals_are_faults = true;  // They extend the lag.
   bool sends_bookmarks = true;
   std::int64_t standby_lag = 0;  // A standby hears of pods this much later.
   std::int64_t page_time = 0;    // Each page of pods takes this long.

@@ -29,6 +29,7 @@ class ProvisioningHistory : public FailoverHistory {
       server.put("priorityclasses", priority);
     }
     configure();
+    checker.check_deadlines(options_);
     const bool is_calm = loop.percent(35);
     const auto rate = [&] { return is_calm ? 0 : loop.one_of<std::int64_t>({0, 0, 1, 4, 15}); };
     network.rates = {rate(), rate(), rate(), rate(), rate(), rate(), rate()};
@@ -47,6 +48,7 @@ class ProvisioningHistory : public FailoverHistory {
   void configure() {
     options_.profile = loop.one_of<std::string>({"hasty", "kueue-0.19", "reserving", "patient"});
     options_.settings.lease_duration = 5 * kSecond;
+    options_.settings.bind_timeout = kBindTimeout;
     options_.settings.provisions = true;
     options_.settings.join_timeout = 30 * kSecond;
     options_.settings.settle_time = loop.between(0, 10) * kSecond;
@@ -141,7 +143,6 @@ class ProvisioningHistory : public FailoverHistory {
   void check_progress() {
     autoscaler_.check_leftovers();
     std::int64_t free = nominal_gpus(server.get("clusterqueues", "a")), smallest = INT64_MAX;
-    bool has_reservation = false;
     for (const auto& [name, job] : server.all("jobs")) {
       const std::int64_t pods = wanted_pods(job), runs = std::ssize(running(name));
       const Json status = gang_status(name);
@@ -150,13 +151,11 @@ class ProvisioningHistory : public FailoverHistory {
       if (runs == pods) continue;
       if (runs > 0 || status.contains("admission")) checker.report(5, name + " has not settled");
       if (text(status, {"reason"}).empty()) checker.report(6, name + " waits without a reason");
-      has_reservation = has_reservation || !text(status, {"requeueState", "startsAt"}).empty();
       smallest = std::min(smallest, kGpusPerNode * pods);
     }
     if (smallest == INT64_MAX) return;
-    constexpr std::string_view kCheck = "waiting gang with a check at rest";
-    if (smallest > free) return network.pass({kCheck, "it lacks quota"});
-    if (has_reservation) return network.pass({kCheck, "a reservation may be in its way", 6});
+    if (smallest > free)
+      return network.pass({"waiting gang with a check at rest", "it lacks quota"});
     checker.report(5, "a gang waits although its queue has quota");
   }
 

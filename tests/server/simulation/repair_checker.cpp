@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "tests/server/simulation/stop_checker.h"
+
 namespace tessera::simulation {
 namespace {
 
@@ -14,7 +16,8 @@ constexpr Verdict kUseless{kBesideOpenSlot, "no waiting pod of the damaged gang 
     kStaysDamaged{kBesideOpenSlot, "the node repairs the taker, but would not repair the other"},
     kFreedForPreemptor{kBesideOpenSlot, "the node was freed for a preemptor"},
     kServedElsewhere{kBesideOpenSlot, "the open slots change at the same time", 2},
-    kOpenedLately{kBesideOpenSlot, "the slot has opened within the lag", 3};
+    kOpenedLately{kBesideOpenSlot,
+                  "the slot has opened, or an overdue slot has got its pod, within the lag", 3};
 
 std::int64_t open_slots_of(const Json& gang) {
   return is_admitted(gang) ? open_slots(slots_of(admission_of(gang))) : 0;
@@ -167,7 +170,11 @@ void RepairChecker::check_passed_over(const std::string& node, const Json& damag
   if (unserved_slots(damaged, rack, node) <= 0) return network_.pass(kHoldsOthers);
   if (preempted_at_.contains(node) && preempted_at_[node] >= network_.loop.now() - Lag::kUsual)
     return network_.pass(kFreedForPreemptor);
-  if (since >= network_.lag.horizon()) return network_.pass(kOpenedLately);
+  // After maxWait, a gang that keeps running takes nodes only for pods that exist.
+  const bool has_new_pod =
+      network_.loop.now() - since >= kMaxWait &&
+      past_.workload(app_of_gang(damaged)).created_pod >= network_.lag.horizon();
+  if (since >= network_.lag.horizon() || has_new_pod) return network_.pass(kOpenedLately);
   // The two Gangs of one decision are written in any order.
   network_.loop.after(Lag::kUsual, [=, this, other = name_of(damaged)] {
     // If the node is still held, it has room for both.

@@ -14,7 +14,8 @@ namespace {
 std::string configuration_of(const ReplicaOptions& options, PlantedBug bug) {
   const bool misreads_size = bug == PlantedBug::kDisplacesProtected && options.protected_gpus > 0;
   const std::string replacement =
-      "replacement: {maxWait: 40s, openSlots: " + options.open_slots + ", protectedGpus: " +
+      "replacement: {maxWait: " + std::to_string(options.max_wait_seconds) +
+      "s, openSlots: " + options.open_slots + ", protectedGpus: " +
       std::to_string(options.protected_gpus + (misreads_size ? kGpusPerNode : 0)) + "}";
   return R"(
 apiVersion: tessera.dev/v1alpha1

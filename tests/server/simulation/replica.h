@@ -20,7 +20,8 @@ struct ReplicaOptions {
   std::string configuration = {};      // These are further lines of the file.
   std::string open_slots = "Preempt";  // It applies to the profiles that are not built in.
   std::int64_t least_commit_time = 0;
-  std::int64_t protected_gpus = 0;  // It applies to the profiles that are not built in.
+  std::int64_t protected_gpus = 0;     // It applies to the profiles that are not built in.
+  std::int64_t max_wait_seconds = 40;  // It applies to the profiles that are not built in.
 };
 
 class Replica final : private kubernetes::SchedulerPort {

@@ -12,8 +12,10 @@ constexpr std::string_view kEndOfRestart = "admission that ends during a restart
                            kReturn = "stopped Job that can have nodes";
 constexpr Verdict kTimeIsUp{kEndOfRestart, "it has lacked pods for maxWait"},
     kDrained{kEndOfRestart, "one of its nodes is drained or deleted"},
-    kNoRestart{kEndOfRestart, "it is preempted, held, or cannot start its pods"},
-    kRunsAgain{kReturn, "it runs again in time"}, kLosesChance{kReturn, "it no longer can"},
+    kNoRestart{kEndOfRestart, "it is preempted or held"},
+    kCannotStart{kEndOfRestart, "one of its present nodes takes no pod, or has left its rack", 15},
+    kRunsAgain{kReturn, "it runs again in time"},
+    kLosesChance{kReturn, "its rack, quota, pods or admission are lost before it is due", 20},
     kBehindReservation{kReturn, "a gang of at least its priority has a reservation", 10};
 
 /// The leader needs this long to free a rack and start a gang there.
@@ -75,7 +77,10 @@ void RestartChecker::note_admitted(const Json& job, const Json& gang, Run& run) 
   run.was_whole = run.was_whole || run.whole_since < network_.lag.horizon();
   run.left = kStill;
   run.was_behind_reservation = false;
-  if (!is_whole) run.incomplete_time += kSecond;
+  // A new leader does not know that a restart has ended if the next one has already begun.
+  const bool may_seem_incomplete = network_.lag.is_raised() && run.incomplete_time > 0 &&
+                                   run.whole_since >= network_.lag.horizon() - Lag::kUsual;
+  if (!is_whole || may_seem_incomplete) run.incomplete_time += kSecond;
   // The Gang records its times a few seconds late, so a new leader may count less.
   if (network_.lag.is_raised() || run.whole_since < loop_.now() - kMaxWait + 5 * kSecond)
     run.empty_time = 0;
@@ -83,6 +88,11 @@ void RestartChecker::note_admitted(const Json& job, const Json& gang, Run& run) 
   const bool is_empty = std::none_of(pods.begin(), pods.end(), [&](const std::string& pod) {
     return !node_of(server_.get("pods", pod)).empty();
   });
+  for (const std::string& name : pods) {
+    const Json& pod = server_.get("pods", name);
+    if (!node_of(pod).empty() && text(pod, {"spec", "nodeName"}).empty())
+      run.had_unbound = loop_.now();
+  }
   if (run.was_whole && is_empty && !awaits_victims(gang)) run.empty_time += kSecond;
   if (run.empty_time > kMaxWait + 15 * kSecond)
     network_.report(9,
@@ -116,29 +126,36 @@ void RestartChecker::check_end(const Json& before, const Json& after, const Run&
   };
   // A pod that does not reach its node has a deadline of its own.
   const bool is_unbindable = any_node([&](const auto& each) {
-    return workloads_.nodes().was_unbindable(each) ||
+    return (workloads_.nodes().was_unbindable(each) && run.had_unbound >= horizon - kBindTimeout) ||
            past_.node(each).guarded >= loop_.now() - kBindTimeout;
   });
   const bool is_for_failure =
       reason == "NodeFailures" || reason == "BindTimeout" ||
       (reason == "Withdrawn" && open_slots(slots_of(admission_of(after))) > 0);
-  const bool is_relabeled =
-      any_node([&](const auto& each) { return rack_of(server_.get("nodes", each)) == "other"; });
-  if (!is_for_failure || is_unbindable || is_relabeled) return network_.pass(kNoRestart);
+  const bool is_relabeled = any_node([&](const auto& each) {
+    return past_.node(each).relabeled >= admitted_at_[name_of(before)] - Lag::kUsual;
+  });
+  if (!is_for_failure) return network_.pass(kNoRestart);
   // This checker looks only once a second, and a Gang records times in whole seconds.
   if (run.incomplete_time + 5 * kSecond >= kMaxWait) return network_.pass(kTimeIsUp);
   if (any_node([&](const auto& each) { return past_.node(each).drained >= horizon; }))
     return network_.pass(kDrained);
+  if (is_unbindable || is_relabeled) return network_.pass(kCannotStart);
   network_.report(9, name + " loses its nodes with the reason " + reason + " after " +
                          std::to_string(run.incomplete_time / kSecond) + " seconds of a restart");
 }
 
 void RestartChecker::check_return(const Json& job, const Json& gang, Run& run) {
   const std::string& reason = text(gang, {"status", "reason"});
-  const bool may_start = run.stopped != kStill && !network_.lag.is_raised() &&
-                         field(gang, {"spec", "active"}) != false && reason != "Backoff" &&
-                         reason != "Invalid" && !network_.denies_releases &&
-                         workloads_.creates_from(name_of(job)) <= loop_.now();
+  // A fault or a backoff of its controller delays the Job, and does not end the check.
+  const bool is_delayed = network_.lag.is_raised() || network_.denies_releases ||
+                          workloads_.creates_from(name_of(job)) > loop_.now();
+  if (is_delayed && run.stopped != kStill) {
+    if (run.due != kStill) run.due = std::max(run.due + kSecond, loop_.now() + kReturnTime);
+    return;
+  }
+  const bool may_start = run.stopped != kStill && field(gang, {"spec", "active"}) != false &&
+                         reason != "Backoff" && reason != "Invalid";
   const std::optional<std::int64_t> time = may_start ? time_to_return(job, run) : std::nullopt;
   if (!time) {
     if (std::exchange(run.due, kStill) != kStill && !run.was_behind_reservation)

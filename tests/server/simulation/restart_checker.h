@@ -22,8 +22,9 @@ class RestartChecker {
     // These are about its present admission.
     std::int64_t whole_since = kStill;
     bool was_whole = false;
-    std::int64_t incomplete_time = 0;  // It has lacked a pod for this long in all.
-    std::int64_t empty_time = 0;       // It has had no pod since it last ran whole for kMaxWait.
+    std::int64_t incomplete_time = 0;   // It has lacked a pod for this long in all.
+    std::int64_t had_unbound = kNever;  // A released pod was not bound.
+    std::int64_t empty_time = 0;        // It has had no pod since it last ran whole for kMaxWait.
   };
 
   void look();

@@ -11,27 +11,19 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kReplicaBroken{"stop", "its replica has lost a node"},
     kPreemptorStarts{"stop", "the preemptor starts"},
     kMayDisplace{"displacement", "a protected gang has lost a node, and its victim is smaller"},
-    kLossUnseen{"displacement", "a node has failed before any Gang showed the admission", 3},
     kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
-    kQuotaFreedLately{"victim", "the preemptor has got its quota within the lag", 0.1},
-    kPromiseReplaced{"victim", "its node has failed before a Gang showed the promise", 0.1},
     kPromiseUnseen{"victim", "no Gang has shown the room of the preemptor", 2},
-    kBorrowsUnseen{"stop", "the victim's queue borrows through a decision that is not written yet",
-                   0.5},
-    kVictimDeleted{"stop", "the victim is deleted, and its pods outlast the held room", 0.2},
-    kGrowthTaken{"victim", "the preemptor gets room that was held for the victim to grow", 0.2},
-    kPreemptorChanged{"stop", "the preemptor is changed or held later", 4},
-    kNodeChanged{"stop", "a node changes before the preemptor starts", 1.5},
-    kRulesChanged{"stop", "a queue, class or budget changes before the preemptor starts", 0.5},
-    kOvertaken{"stop", "a gang that may evict the preemptor takes the room", 3},
+    kPreemptorChanged{"stop", "the preemptor is changed or held before its promise ends", 4},
+    kNodeChanged{"stop", "a promised node fails or leaves its rack before the promise ends", 1.5},
+    kRulesChanged{"stop", "a queue or class of the preemptor, or a victim's budget, changes", 0.5},
+    kOvertaken{"stop", "a new gang that may evict the preemptor takes the room", 2},
+    kTakenByWaiter{"stop", "a gang that already waited and may evict the preemptor takes the room",
+                   2},
     kPodsUnknown{"stop", "the preemptor is suspended, and its pods differ from its template", 2.5},
     kRoomNotHeld{"stop", "the profile holds no room for a preemptor", 3},
-    kRoomReserved{"stop", "in Kueue's rounds, a blocked gang of another queue reserves the room",
-                  0.1},
-    kLateKnowledge{"stop", "a fault has delayed what the leader knows", 1},
-    kScaledAway{"stop", "the owner has already scaled away all running pods", 0.2},
-    kLateAdmission{"stop", "a delayed write has admitted the Workload", 0.5};
+    kLateWrite{"stop", "a delayed write has admitted or evicted a Workload, or released a pod",
+               0.5};
 
 }  // namespace
 
@@ -57,36 +49,33 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     const bool continues_displacement = stops(before) && stated.message.ends_with("(Repair)") &&
                                         text(status, {"message"}) == "evicted for another gang";
     if (continues_displacement) return;
-    stated = {text(status, {"reason"}), text(status, {"message"}), slots_of(admission_of(after)),
+    stated = {text(status, {"reason"}),
+              text(status, {"message"}),
+              slots_of(admission_of(after)),
               stops(before) ? stated.horizon : network_.lag.horizon(),
-              slots_of(field(status, {"requeueState", "shed", "admission"}))};
+              slots_of(field(status, {"requeueState", "shed", "admission"})),
+              field(status, {"requeueState", "progress", "ran"}) == true};
   } else if (resource == "pods" && is_running(before) && !is_running(after)) {
     ++network_.findings.stopped_pods;
     if (!leaf_of(before).empty() && statements_[app_of(before)].reason == "Shrinking")
       return check_broken_replica(before);
-    const Json& replicas = field(workloads_.owner(app_of(before)), {"spec", "replicas"});
-    const bool all_are_surplus = replicas.is_number() &&
-                                 index_of(before) >= replicas.get<std::int64_t>() &&
-                                 past_.workload(app_of(before)).staying == 0;
-    const std::string reason = all_are_surplus ? statements_[app_of(before)].reason : "";
-    if (reason == "Withdrawn" || reason == "NodeFailures") return network_.pass(kScaledAway);
     const bool is_own_gang = statements_.contains(name_of(before));
     check_stop(app_of(before), statements_[is_own_gang ? name_of(before) : app_of(before)]);
   } else if (resource == "jobs" && before["spec"]["suspend"] < after["spec"]["suspend"]) {
     const std::int64_t pods = past_.running(name_of(after));
     network_.findings.stopped_pods += pods;
     if (pods == 0) return;
-    if (past_.workload(name_of(after)).staying == 0) return network_.pass(kScaledAway);
     check_stop(name_of(after), statements_[name_of(after)]);
   } else if (resource == "workloads" && !is_true(before, "Evicted") && is_true(after, "Evicted")) {
     const Json& evicted = condition_of(after, "Evicted");
     const std::int64_t pods = past_.running(name_of(after));
     network_.findings.stopped_pods += pods;
     if (pods == 0 || evicted["reason"] != "Preempted") return;
-    if (!is_true(after, "Preempted") && network_.lag.is_raised())
-      return network_.pass(kLateAdmission);
-    check_preemption(name_of(after),
-                     {"Preempted", text(evicted, {"message"}), {}, network_.lag.horizon()});
+    const std::string& message = text(evicted, {"message"});
+    const Json& preemptor = server_.get("workloads", message.substr(message.rfind('/') + 1));
+    const bool is_outdated = !is_true(after, "Preempted") || is_true(preemptor, "QuotaReserved");
+    if (is_outdated && network_.lag.is_raised()) return network_.pass(kLateWrite);
+    check_preemption(name_of(after), {"Preempted", message, {}, network_.lag.horizon()});
   }
 }
 
@@ -129,7 +118,9 @@ void StopChecker::check_missing_pod(const std::string& name, const Statement& st
     return network_.report(3, what + "a spare fits");
   // A Gang records the start of a wait in whole seconds.
   if (loop_.now() + kSecond - own.incomplete_since >= limit) return network_.pass(kDeadlinePassed);
-  if (network_.lag.is_raised()) return network_.pass(kLateKnowledge);
+  const bool is_late_release = stated.reason == "Withdrawn" && network_.lag.is_raised() &&
+                               own.started_pod >= stated.horizon && !stated.has_run;
+  if (is_late_release) return network_.pass(kLateWrite);
   network_.report(3, what + "no deadline has passed");
 }
 
@@ -187,23 +178,23 @@ bool StopChecker::may_preempt(const WorkloadPast& preemptor, const WorkloadPast&
   return false;
 }
 
+StopChecker::Preemption StopChecker::preemption_of(const std::string& victim) {
+  return {victim, {}, loop_.now(), network_.lag.horizon(), past_.racks(victim)};
+}
+
 void StopChecker::check_preemption(const std::string& victim, const Statement& stated) {
   const std::string& message = stated.message;
-  Preemption stop{victim, {}, loop_.now(), network_.lag.horizon()};
+  Preemption stop = preemption_of(victim);
   const std::size_t key = message.find("ml/");
   const std::string named =
       key == std::string::npos
           ? ""
           : "-" + message.substr(key + 3, message.find(' ', key) - key - 3) + "-";
-  bool is_in_cohort = false;
   for (const auto& [name, past] : past_.workloads()) {
     const bool is_named = named.empty() || named.find("-" + name + "-") != std::string::npos;
     if (!is_named || past.waited < stop.horizon) continue;
     if (may_preempt(past, past_.workload(victim), stated.horizon)) stop.preemptors.push_back(name);
-    is_in_cohort = is_in_cohort || may_preempt(past, past_.workload(victim), kNever);
   }
-  if (stop.preemptors.empty() && is_in_cohort)
-    return loop_.after(kLongestStop, [=, this] { check_later_borrower(stop, message); });
   if (stop.preemptors.empty())
     return network_.report(3, victim + " is stopped, although nobody may preempt it: " + message);
   follow_up(stop, named.empty() ? Statement() : stated);
@@ -213,36 +204,35 @@ void StopChecker::check_displacement(const std::string& victim, const Statement&
   const std::size_t end = stated.message.find(", which has lost a node"),
                     begin = stated.message.rfind('/', end) + 1;
   const std::string gang = stated.message.substr(begin, end - begin);
-  const auto& nodes = server_.all("nodes");
-  const auto has_failed = [&](const auto& node) {
-    return past_.node(node.first).unhealthy != kNever;
-  };
-  const bool is_loss_unseen =
-      admitted_[gang].empty() && std::any_of(nodes.begin(), nodes.end(), has_failed);
-  if (!past_.may_displace(past_.workload(gang), past_.workload(victim),
-                          is_loss_unseen ? kNever : stated.horizon))
+  if (!past_.may_displace(past_.workload(gang), past_.workload(victim), stated.horizon))
     return network_.report(
         3, victim + " is stopped, although " + gang + " may not displace it: " + stated.message);
-  network_.pass(is_loss_unseen ? kLossUnseen : kMayDisplace);
-  follow_up({victim, {gang}, loop_.now(), network_.lag.horizon()}, stated);
+  const std::set<std::string>&own = past_.workload(gang).queues,
+        &other = past_.workload(victim).queues;
+  const bool could_be_reclaimed = own.size() == 1 && other.size() == 1 && own != other &&
+                                  past_.may_reclaim(*other.begin(), *own.begin(), kNever) &&
+                                  past_.has_borrowed_throughout(*own.begin(), stated.horizon);
+  if (could_be_reclaimed)
+    return network_.report(3, victim + " is displaced by " + gang + ", from which it can reclaim");
+  network_.pass(kMayDisplace);
+  Preemption stop = preemption_of(victim);
+  stop.preemptors = {gang};
+  follow_up(stop, stated);
 }
 
 /// The preemptor must start, and must need the victim if the statement has its slots.
 void StopChecker::follow_up(const Preemption& stop, const Statement& stated) {
+  const WorkloadPast& own = past_.workload(stop.preemptors[0]);
+  const bool lacks_pods = !stated.slots.empty() &&
+                          !server_.get("jobs", stop.preemptors[0]).is_null() &&
+                          std::max(own.had_pods, own.suspended) < stated.horizon;
+  if (lacks_pods)
+    network_.report(
+        3, stop.victim + " is stopped before the pods of " + stop.preemptors[0] + " exist");
   if (network_.serves_deletion) budget_ignored_at_[stop.preemptors[0]] = stop.time;
   if (!stated.slots.empty())
     loop_.after(Lag::kUsual, [=, this] { check_need(stop.victim, stop.preemptors[0], stated); });
   await_preemptor(stop);
-}
-
-/// The leader counts the quota of a gang from its decision on.
-void StopChecker::check_later_borrower(const Preemption& stop, const std::string& message) {
-  const WorkloadPast& own = past_.workload(stop.victim);
-  for (const auto& [name, other] : past_.workloads()) {
-    const bool is_neighbor = name != stop.victim && other.queues == own.queues;
-    if (is_neighbor && other.started_pod >= stop.time) return network_.pass(kBorrowsUnseen);
-  }
-  network_.report(3, stop.victim + " is stopped, although its queue does not borrow: " + message);
 }
 
 void StopChecker::note_promise(const Json& gang) {
@@ -250,18 +240,15 @@ void StopChecker::note_promise(const Json& gang) {
   for (const std::string& node : hosts_in(admission_of(gang))) admitted_[app][node] = loop_.now();
   if (!awaits_victims(gang)) return;
   for (const std::string& node : hosts_in(promise_of(gang))) promised_[app][node] = loop_.now();
+  for (const Json& key : field(gang, {"status", "requeueState", "promise", "waitsFor"}))
+    awaited_[app][key.get<std::string>()] = loop_.now();
   const std::string& queue = text(promise_of(gang), {"clusterQueue"});
   if (!past_.has_own_quota(queue, 0, past_.charged_gpus())) lacked_quota_[app] = loop_.now();
-  if (!past_.has_own_quota(queue, 0, past_.charged_since(network_.lag.horizon())))
-    lacked_quota_lately_[app] = loop_.now();
 }
 
 void StopChecker::check_need(const std::string& victim, const std::string& preemptor,
                              const Statement& stated) {
-  std::set<std::string> nodes;
-  for (const auto& [node, time] : promised_[preemptor]) {
-    if (time >= stated.horizon) nodes.insert(node);
-  }
+  const std::set<std::string> nodes = promised_[preemptor].since(stated.horizon);
   // A Gang shows no promise if the victims end before it is written.
   const auto is_promised = [&](const RecordedSlot& slot) {
     return nodes.contains(slot.node) || admitted_[preemptor][slot.node] >= stated.horizon;
@@ -270,42 +257,90 @@ void StopChecker::check_need(const std::string& victim, const std::string& preem
       std::any_of(stated.shed.begin(), stated.shed.end(), is_promised))
     return network_.pass(kNodeNeeded);
   if (nodes.empty()) return network_.pass(kPromiseUnseen);
-  for (const auto& [node, time] : promised_[victim]) {
-    if (nodes.contains(node) && time >= stated.horizon - kLongestStop)
-      return network_.pass(kGrowthTaken);
-  }
   if (lacked_quota_[preemptor] >= stated.horizon) return network_.pass(kQuotaNeeded);
-  if (lacked_quota_lately_[preemptor] >= stated.horizon) return network_.pass(kQuotaFreedLately);
-  const auto has_failed = [&](const RecordedSlot& slot) {
-    return past_.node(slot.node).unhealthy >= stated.horizon;
-  };
-  if (std::any_of(stated.slots.begin(), stated.slots.end(), has_failed))
-    return network_.pass(kPromiseReplaced);
   network_.report(
       3, victim + " is stopped, although " + preemptor + " needs neither its nodes nor its quota");
 }
 
-void StopChecker::await_preemptor(const Preemption& stop) {
+void StopChecker::await_preemptor(Preemption stop) {
   for (const std::string& name : stop.preemptors) {
     if (past_.workload(name).started_pod >= stop.time) return network_.pass(kPreemptorStarts);
+    if (stop.is_held && !stop.obstacle) stop.obstacle = obstacle_of(stop, name);
   }
-  const std::int64_t last_stop = std::max({stop.time, budget_ignored_at_[stop.preemptors[0]],
-                                           workloads_.creates_from(stop.preemptors[0])});
+  const bool may_be_unwritten = network_.lag.horizon() <= stop.time;
+  stop.is_held = stop.is_held && (may_be_unwritten ||
+                                  std::any_of(stop.preemptors.begin(), stop.preemptors.end(),
+                                              std::bind_front(&StopChecker::has_room, this, stop)));
+  const std::int64_t last_stop = std::max(stop.time, budget_ignored_at_[stop.preemptors[0]]);
   if (network_.lag.horizon() < last_stop + kLongestStop)
     return loop_.after(kSecond, [this, stop] { await_preemptor(stop); });
   for (const std::string& name : stop.preemptors) {
-    if (const auto obstacle = later_obstacle(stop, name)) return network_.pass(*obstacle);
+    const bool has_changed = stop.obstacle && stop.obstacle->reason == kPreemptorChanged.reason;
+    if (const auto loss = loss_of_room(stop, name); loss && !has_changed)
+      return network_.pass(*loss);
   }
+  if (stop.obstacle) return network_.pass(*stop.obstacle);
   network_.report(3, stop.victim + " was stopped at " + std::to_string(stop.time / kMillisecond) +
                          " for " + stop.preemptors[0] + ", which does not start");
 }
 
-std::optional<Verdict> StopChecker::later_obstacle(const Preemption& stop,
-                                                   const std::string& preemptor) {
+/// A Workload of Kueue shows no promise, so its room counts as held until another one starts.
+bool StopChecker::has_room(const Preemption& stop, const std::string& preemptor) {
+  for (const auto& [name, gang] : server_.all("gangs")) {
+    const bool holds = !admission_of(gang).is_null() || !promise_of(gang).is_null();
+    if (app_of_gang(gang) == preemptor && holds) return true;
+  }
+  const auto& workloads = server_.all("workloads");
+  return !workloads.empty() &&
+         std::none_of(workloads.begin(), workloads.end(), [&](const auto& each) {
+           const std::set<std::string> racks = past_.racks(each.first);
+           return past_.workload(each.first).started_pod >= stop.time && racks == stop.racks;
+         });
+}
+
+std::optional<Verdict> StopChecker::obstacle_of(const Preemption& stop,
+                                                const std::string& preemptor) {
   const WorkloadPast& own = past_.workload(preemptor);
   if (std::max(own.changed, own.inactive) >= stop.horizon) return kPreemptorChanged;
+  std::set<std::string> nodes = promised_[preemptor].since(stop.horizon);
+  nodes.merge(admitted_[preemptor].since(stop.horizon));
+  // Without a record of the promise, it is somewhere in the victim's racks.
+  const bool is_recorded = !nodes.empty();
+  for (const auto& [name, node] : past_.nodes()) {
+    const bool is_promised = is_recorded ? nodes.contains(name) : stop.racks.contains(node.rack);
+    if (!is_promised) continue;
+    if (std::min(node.changed, std::max(node.unhealthy, node.relabeled)) >= stop.horizon)
+      return kNodeChanged;
+    // The status of their budget decides which idle checks a preemptor can count on.
+    if (std::min(node.guarded, past_.changed("poddisruptionbudgets", "idle")) >= stop.horizon)
+      return kRulesChanged;
+  }
+  return have_rules_changed(stop, preemptor) ? std::optional(kRulesChanged) : std::nullopt;
+}
+
+bool StopChecker::have_rules_changed(const Preemption& stop, const std::string& preemptor) {
+  const auto has_changed = [&](const char* resource, const std::string& name) {
+    return past_.changed(resource, name) >= stop.horizon;
+  };
+  for (const std::string& queue : past_.workload(preemptor).queues) {
+    if (has_changed("localqueues", queue) || has_changed("clusterqueues", queue)) return true;
+  }
+  // A key is "ml/KIND-WORKLOAD", and a budget has the name of its workload.
+  for (const std::string& key : awaited_[preemptor].since(stop.horizon)) {
+    const std::string name = key.substr(key.find('-') + 1);
+    if (has_changed("poddisruptionbudgets", name.substr(0, name.find('-')))) return true;
+  }
+  const std::string& priority_class =
+      text(workloads_.owner(preemptor), {"spec", "template", "spec", "priorityClassName"});
+  return has_changed("priorityclasses", priority_class);
+}
+
+std::optional<Verdict> StopChecker::loss_of_room(const Preemption& stop,
+                                                 const std::string& preemptor) {
+  const WorkloadPast& own = past_.workload(preemptor);
   if (own.suspended >= stop.horizon && workloads_.differs_from_template(preemptor))
     return kPodsUnknown;
+  std::optional<Verdict> verdict;
   for (const auto& [name, other] : past_.workloads()) {
     if (other.started_pod < stop.time) continue;
     if (!holds_room_) return kRoomNotHeld;
@@ -313,23 +348,11 @@ std::optional<Verdict> StopChecker::later_obstacle(const Preemption& stop,
                               *other.priorities.rbegin() > *own.priorities.rbegin();
     const bool may_evict =
         may_preempt(other, own, kNever) || past_.may_displace(other, own, stop.horizon);
-    if ((name != stop.victim || was_promoted) && may_evict) return kOvertaken;
+    if ((name == stop.victim && !was_promoted) || !may_evict) continue;
+    if (was_promoted || other.waited_since >= stop.horizon) return kOvertaken;
+    verdict = kTakenByWaiter;
   }
-  if (past_.changed("nodes") >= stop.horizon) return kNodeChanged;
-  for (const char* resource :
-       {"localqueues", "clusterqueues", "priorityclasses", "poddisruptionbudgets"}) {
-    if (past_.changed(resource) >= stop.horizon) return kRulesChanged;
-  }
-  if (network_.lag.was_raised_since(stop.time)) return kLateKnowledge;
-  if (past_.changed("jobs") >= stop.time && stop.victim.starts_with("job") &&
-      workloads_.owner(stop.victim).is_null())
-    return kVictimDeleted;
-  for (const auto& [name, other] : past_.workloads()) {
-    const bool waits_elsewhere = other.waited >= stop.time && other.queues != own.queues;
-    if (!holds_room_ && waits_elsewhere && *other.priorities.rbegin() >= *own.priorities.begin())
-      return kRoomReserved;
-  }
-  return std::nullopt;
+  return verdict;
 }
 
 }  // namespace tessera::simulation

@@ -25,11 +25,15 @@ class StopChecker {
     std::vector<RecordedSlot> slots;
     std::int64_t horizon = kNever;        // The leader knew all that had happened before this time.
     std::vector<RecordedSlot> shed = {};  // These are no longer among the `slots`.
+    bool has_run = false;
   };
   struct Preemption {
     std::string victim;
     std::vector<std::string> preemptors;  // There are several if the record names none.
     std::int64_t time = 0, horizon = 0;
+    std::set<std::string> racks;           // The victim ran there.
+    bool is_held = true;                   // The room may still be held for a preemptor.
+    std::optional<Verdict> obstacle = {};  // It has come while the room was held.
   };
 
   void follow(const std::string& resource, const Json& before, const Json& after);
@@ -39,14 +43,17 @@ class StopChecker {
   std::int64_t deadline_of(const std::string& name, const Statement& stated);
   void check_missing_pod(const std::string& name, const Statement& stated);
   bool spares_fit(const std::string& name, const Statement& stated);
+  Preemption preemption_of(const std::string& victim);
   void check_preemption(const std::string& victim, const Statement& stated);
   void check_displacement(const std::string& victim, const Statement& stated);
   void follow_up(const Preemption& stop, const Statement& stated);
-  void check_later_borrower(const Preemption& stop, const std::string& message);
   void note_promise(const Json& gang);
   void check_need(const std::string& victim, const std::string& preemptor, const Statement& stated);
-  void await_preemptor(const Preemption& stop);
-  std::optional<Verdict> later_obstacle(const Preemption& stop, const std::string& preemptor);
+  void await_preemptor(Preemption stop);
+  bool has_room(const Preemption& stop, const std::string& preemptor);
+  std::optional<Verdict> obstacle_of(const Preemption& stop, const std::string& preemptor);
+  bool have_rules_changed(const Preemption& stop, const std::string& preemptor);
+  std::optional<Verdict> loss_of_room(const Preemption& stop, const std::string& preemptor);
   /// A victim of another queue counts only if that has borrowed since that time.
   bool may_preempt(const WorkloadPast& preemptor, const WorkloadPast& victim, std::int64_t since);
 
@@ -58,12 +65,11 @@ class StopChecker {
   bool holds_room_;
   std::map<std::string, Statement> statements_;  // by the owner of the Gang
   /// These say by workload when each node was last promised to it, and when it last lacked quota.
-  std::map<std::string, std::map<std::string, std::int64_t>> promised_, admitted_;
-  std::map<std::string, std::int64_t> lacked_quota_;
-  /// This also counts the quota that was given back within the lag before a promise.
-  std::map<std::string, std::int64_t> lacked_quota_lately_;
+  std::map<std::string, LastTimes> promised_, admitted_;
+  LastTimes lacked_quota_;
+  std::map<std::string, LastTimes> awaited_;  // by preemptor and the key of its victim
   /// With reclaimIgnoresBudgets, the last victim of a preemptor is deleted later than the others.
-  std::map<std::string, std::int64_t> budget_ignored_at_;
+  LastTimes budget_ignored_at_;
 };
 
 }  // namespace tessera::simulation

@@ -35,6 +35,29 @@ void Training::harm_nodes(std::int64_t times) {
   }
 }
 
+void Training::keep_failing() {
+  ports_.sometime(
+      [this] {
+        loop_.percent(20) ? restart_slowly(loop_.between(1, 6)) : harm_nodes(1);
+        keep_failing();
+      },
+      100 * kSecond);
+}
+
+/// Each restart is shorter than maxWait, and the Job runs too briefly to get that time back.
+void Training::restart_slowly(std::int64_t times) {
+  if (times == 0 || cluster_.running("train").empty()) return;
+  cluster_.network.note("all ranks of train crash, and its controller pauses");
+  cluster_.workloads.limit_pods("train", 0);
+  cluster_.workloads.crash("train");
+  loop_.after(loop_.between(8 * kSecond, 18 * kSecond), [=, this] {
+    cluster_.workloads.limit_pods("train", INT64_MAX);
+    loop_.after(5 * kSecond, [=, this] {
+      ports_.sometime([=, this] { restart_slowly(times - 1); }, 15 * kSecond);
+    });
+  });
+}
+
 JobSpec Training::spec_of(const std::string& name, std::int64_t pods) {
   return {name, pods,         loop_.one_of<Way>({Way::kGate, Way::kBind, Way::kSuspend}),
           "a",  kGpusPerNode, "p" + std::to_string(loop_.between(1, 3))};

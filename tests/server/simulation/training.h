@@ -21,12 +21,15 @@ class Training {
   void start(std::int64_t racks, std::int64_t rack_size);
   /// As start(), but the Job arrives first, and small Jobs take the nodes that it leaves.
   void start_beside_small_jobs(std::int64_t racks, std::int64_t rack_size);
+  /// The first Job loses a node or restarts about once a minute, until the faults stop.
+  void keep_failing();
 
  private:
   JobSpec spec_of(const std::string& name, std::int64_t pods);
   void submit(const JobSpec& job);
   void harm_nodes(std::int64_t times);
   void start_rivals(std::int64_t rack_size);
+  void restart_slowly(std::int64_t times);
   void crash_repeatedly(std::int64_t times);
   std::vector<std::string> nodes_of(const std::string& name);
 

@@ -37,12 +37,13 @@ void check_shares(const Findings& all) {
   std::cout << all.stopped_pods << " running pods were stopped\n";
 }
 
-void play_histories(const std::function<Outcome(std::uint64_t)>& play) {
+/// It plays one of each `stride` seeds.
+void play_histories(const std::function<Outcome(std::uint64_t)>& play, std::uint64_t stride = 1) {
   const std::uint64_t first = from_environment("TESSERA_FIRST_HISTORY", 1),
                       count =
                           from_environment("TESSERA_HISTORIES", test::soaked(kUsualHistories, 20U));
   Findings all;
-  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+  for (std::uint64_t seed = first; seed < first + count; seed += stride) {
     const Outcome outcome = play(seed);
     if (!outcome.violation.empty()) ADD_FAILURE() << "seed " << seed << ": " << outcome.violation;
     if (const char* path = std::getenv("TESSERA_HISTORY_LOG")) std::ofstream(path) << outcome.log;
@@ -54,6 +55,10 @@ void play_histories(const std::function<Outcome(std::uint64_t)>& play) {
 
 TEST(Histories, KeepTheGuarantees) {
   play_histories([](std::uint64_t seed) { return run_history(seed); });
+}
+
+TEST(Histories, ThatLastLongKeepTheGuarantees) {
+  play_histories([](std::uint64_t seed) { return run_long_history(seed); }, 3);
 }
 
 TEST(Histories, OfDelegatedQueuesKeepTheirGuarantees) { play_histories(run_delegated_history); }
@@ -114,6 +119,18 @@ TEST(Histories, ReachTheHardCases) {
                   [&](const std::string& each) { return log.find(each) != std::string::npos; });
   }
   EXPECT_THAT(missing, testing::IsEmpty());
+}
+
+TEST(Histories, ReachDisplacementsAndDeadlinesOftenIfTheyLastLong) {
+  std::map<std::string_view, std::int64_t> times;
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    for (const auto& [verdict, count] : run_long_history(seed).verdicts)
+      times[verdict.reason] += count;
+  }
+  for (const char* reason : {"a protected gang has lost a node, and its victim is smaller",
+                             "it has lacked pods for maxWait", "it runs again in time",
+                             "it is below its minimum, and a node is deleted"})
+    EXPECT_GE(times[reason], 8) << reason;
 }
 
 bool breaks(int guarantee, PlantedBug bug, std::uint64_t histories = 2000) {
