@@ -172,8 +172,8 @@ std::vector<core::Order> adoptions(const Mirror& mirror,
     const core::Admission& kept =
         adoption.admission->has_open_slots() && !released ? *adoption.admission : *held;
     // A deposed leader may have written it after its successor gave the quota to another gang.
-    adoption.evicting =
-        (!released && term < last_term) || !book(kept, members, mirror.nodes(), released, booked);
+    adoption.evicting = (!released && term < last_term) ||
+                        !book(kept, members, mirror.nodes(), released || progress.ran, booked);
   }
   adopt_from_predecessors(mirror, gangs, orders);
   return orders;

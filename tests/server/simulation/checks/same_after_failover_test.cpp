@@ -149,6 +149,13 @@ std::vector<FailoverState> states_of_restarts_and_victims() {
          s.controllers.reboot("r-0", 60 * kSecond);
        },
        "urgent Admitted"},
+      {"RestartsWithoutPodsOnANodeThatHasLostAGpu",
+       [](Scene& s) {
+         s.start_both(Scene::urgent(4), 1);
+         s.end_all_ranks();
+         s.controllers.set_gpus("r-0", 3);
+       },
+       "urgent Admitted"},
       {"AwaitsASlowVictim",
        [](Scene& s) {
          s.start_victim();
