@@ -80,10 +80,15 @@ void ClusterPast::note_lost_nodes() {
 }
 
 void ClusterPast::note_charges() {
-  std::map<std::string, std::int64_t> charged = charged_gpus();
+  std::map<std::string, std::int64_t> charged = charged_gpus(), lasting;
+  for (const auto& [name, gang] : server_.all("gangs")) {
+    if (!is_admitted(gang)) continue;
+    for (const Json& each : field(admission_of(gang), {"podSetAssignments"}))
+      lasting[text(admission_of(gang), {"clusterQueue"})] += number(each, {"resourceUsage", kGpu});
+  }
   for (const auto& [name, queue] : server_.all("clusterqueues")) {
     note(borrowed_[name], charged[name] > nominal_gpus(queue));
-    note(within_quota_[name], charged[name] <= nominal_gpus(queue));
+    note(within_quota_[name], lasting[name] <= nominal_gpus(queue));
   }
 }
 

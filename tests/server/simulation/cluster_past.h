@@ -69,6 +69,7 @@ class ClusterPast {
 
   /// Returns true if the other queue is in the same cohort, and has borrowed since that time.
   bool may_reclaim(const std::string& own, const std::string& other, std::int64_t since);
+  /// Gangs that are being evicted do not count.
   bool has_borrowed_throughout(const std::string& queue, std::int64_t since) {
     return within_quota_[queue] < since;
   }

@@ -34,6 +34,14 @@ DeadlineChecker::Admission& DeadlineChecker::note(const Json& gang, const Pods& 
   const std::string& admitted_at = text(admission_of(gang), {"admittedAt"});
   if (own.admitted_at != admitted_at) own = {admitted_at};
   own.had_released_pod = own.had_released_pod || pods.released > 0;
+  std::set<std::int64_t> open;
+  for (const RecordedSlot& slot : slots_of(admission_of(gang))) {
+    if (slot.open) open.insert(slot.rank);
+  }
+  const bool is_same_damage = std::any_of(own.open_ranks.begin(), own.open_ranks.end(),
+                                          [&](std::int64_t rank) { return open.contains(rank); });
+  if (!own.open_ranks.empty() && !is_same_damage) ++own.repairs;
+  own.open_ranks = std::move(open);
   own.was_ready = own.was_ready || pods.ready >= std::ssize(hosts_in(admission_of(gang)));
   return own;
 }
@@ -62,8 +70,9 @@ void DeadlineChecker::look() {
     if (admission_of(gang).is_null()) continue;
     const Pods pods = pods_of(gang);
     Admission& own = note(gang, pods);
-    for (const std::vector<Row>& rows : {rows_of_start(gang, pods, own), rows_of_damage(gang, pods),
-                                         rows_of_stop(gang, pods), rows_of_request(gang)}) {
+    for (const std::vector<Row>& rows :
+         {rows_of_start(gang, pods, own), rows_of_damage(gang, pods, own), rows_of_stop(gang, pods),
+          rows_of_request(gang)}) {
       for (const Row& row : rows) check(name, row, own.waits[row.state]);
     }
   }
@@ -122,7 +131,8 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_start(const Json& gan
 }
 
 std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_damage(const Json& gang,
-                                                                  const Pods& pods) {
+                                                                  const Pods& pods,
+                                                                  const Admission& own) {
   const std::string& name = owner_of(gang);
   const auto& nodes = server_.all("nodes");
   const auto unready = std::count_if(
@@ -146,9 +156,11 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_damage(const Json& ga
   const bool is_tree =
       may_be_evicted && !field(group, {"spec", "subGroups"}).is_null() && grace >= 0;
   return {
-      {"it is below its minimum, and a slot cannot move", lacks_slots, kMaxWait},
+      {"it is below its minimum, and a slot cannot move", lacks_slots, kMaxWait,
+       std::to_string(own.repairs)},
       {"it is below its minimum, and a node is deleted",
-       lacks_slots && has_deleted_node && pods.live >= std::ssize(slots), 3 * kSecond},
+       lacks_slots && has_deleted_node && pods.live >= std::ssize(slots), 3 * kSecond,
+       std::to_string(own.repairs)},
       {"an optional subgroup is below its minimum", is_tree && has_broken_replica(pods),
        grace > 0 ? grace : kMaxWait, pods.released_names},
       {"a PodGroup is below its minimum", is_tree && has_lost_pods, grace > 0 ? grace : kMaxWait,

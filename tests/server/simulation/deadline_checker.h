@@ -35,6 +35,8 @@ class DeadlineChecker {
   struct Admission {
     std::string admitted_at;
     bool had_released_pod = false, was_ready = false;
+    std::set<std::int64_t> open_ranks = {};
+    std::int64_t repairs = 0;
     std::map<std::string_view, Wait> waits = {};
   };
 
@@ -43,7 +45,7 @@ class DeadlineChecker {
   Admission& note(const Json& gang, const Pods& pods);
   Pods pods_of(const Json& gang);
   std::vector<Row> rows_of_start(const Json& gang, const Pods& pods, const Admission& own);
-  std::vector<Row> rows_of_damage(const Json& gang, const Pods& pods);
+  std::vector<Row> rows_of_damage(const Json& gang, const Pods& pods, const Admission& own);
   bool has_broken_replica(const Pods& pods);
   std::vector<Row> rows_of_stop(const Json& gang, const Pods& pods);
   std::vector<Row> rows_of_request(const Json& gang);

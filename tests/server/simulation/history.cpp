@@ -116,6 +116,10 @@ class History : public Cluster {
       add_queue("a", kGpusPerNode * std::ssize(nodes_), true);
       add_queue("b", 0, true);
     }
+    if (is_long_ && in_cohort && loop.percent(40)) {  // The long Job borrows.
+      add_queue("a", kGpusPerNode, true);
+      add_queue("b", kGpusPerNode * std::ssize(nodes_), true);
+    }
     if (loop.percent(40)) add_cpu_flavor();
     if (loop.percent(50)) controllers.set_start_time(loop.between(kSecond, 15 * kSecond));
     install_deployments();
@@ -266,6 +270,10 @@ class History : public Cluster {
       maybe(40,
             [&tree, leaf = any() + "-decode", this] { tree.set_pods(leaf, loop.between(0, 3)); });
     }
+    maybe(30, [&tree, this] {
+      tree.scale_to({"three"});
+      sometime([&tree] { tree.set_pods("three-decode", 3); }, 10 * kSecond);
+    });
   }
 
   /// The standby's watch lags, and catches up beside steady events, by a bookmark or by a list.

@@ -12,7 +12,7 @@ constexpr std::string_view kEndOfRestart = "admission that ends during a restart
                            kReturn = "stopped Job that can have nodes";
 constexpr Verdict kTimeIsUp{kEndOfRestart, "it has lacked pods for maxWait"},
     kDrained{kEndOfRestart, "one of its nodes is drained or deleted"},
-    kNoRestart{kEndOfRestart, "it is preempted or held"},
+    kNoRestart{kEndOfRestart, "it is preempted, held or denied"},
     kCannotStart{kEndOfRestart, "one of its present nodes takes no pod, or has left its rack", 15},
     kRunsAgain{kReturn, "it runs again in time"},
     kLosesChance{kReturn, "its rack, quota, pods or admission are lost before it is due", 20},
@@ -129,9 +129,9 @@ void RestartChecker::check_end(const Json& before, const Json& after, const Run&
     return (workloads_.nodes().was_unbindable(each) && run.had_unbound >= horizon - kBindTimeout) ||
            past_.node(each).guarded >= loop_.now() - kBindTimeout;
   });
-  const bool is_for_failure =
-      reason == "NodeFailures" || reason == "BindTimeout" ||
-      (reason == "Withdrawn" && open_slots(slots_of(admission_of(after))) > 0);
+  const bool is_for_failure = reason == "NodeFailures" || reason == "BindTimeout" ||
+                              (reason == "Withdrawn" && !network_.denies_releases &&
+                               open_slots(slots_of(admission_of(after))) > 0);
   const bool is_relabeled = any_node([&](const auto& each) {
     return past_.node(each).relabeled >= admitted_at_[name_of(before)] - Lag::kUsual;
   });

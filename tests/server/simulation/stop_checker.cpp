@@ -13,17 +13,25 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kMayDisplace{"displacement", "a protected gang has lost a node, and its victim is smaller"},
     kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
-    kPromiseUnseen{"victim", "no Gang has shown the room of the preemptor", 2},
-    kPreemptorChanged{"stop", "the preemptor is changed or held before its promise ends", 4},
+    kPromiseUnseen{"victim", "no Gang has shown the promise that awaited the victim", 2},
+    kPreemptorChanged{"stop", "the preemptor is changed, held or denied before its promise ends",
+                      4},
     kNodeChanged{"stop", "a promised node fails or leaves its rack before the promise ends", 1.5},
     kRulesChanged{"stop", "a queue or class of the preemptor, or a victim's budget, changes", 0.5},
-    kOvertaken{"stop", "a new gang that may evict the preemptor takes the room", 2},
+    kOvertaken{"stop", "a new gang that goes before the preemptor takes or reserves the room", 2},
     kTakenByWaiter{"stop", "a gang that already waited and may evict the preemptor takes the room",
                    2},
     kPodsUnknown{"stop", "the preemptor is suspended, and its pods differ from its template", 2.5},
     kRoomNotHeld{"stop", "the profile holds no room for a preemptor", 3},
+    kScaledAway{"stop", "the owner has already scaled the pod away", 0.2},
     kLateWrite{"stop", "a delayed write has admitted or evicted a Workload, or released a pod",
                0.5};
+
+/// The key of a gang is "ml/KIND-WORKLOAD", and that of a single pod continues after a hyphen.
+std::string workload_of(const std::string& key) {
+  const std::string rest = key.substr(key.find('-') + 1);
+  return rest.substr(0, rest.find('-'));
+}
 
 }  // namespace
 
@@ -59,6 +67,11 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     ++network_.findings.stopped_pods;
     if (!leaf_of(before).empty() && statements_[app_of(before)].reason == "Shrinking")
       return check_broken_replica(before);
+    const Json& owner = workloads_.owner(app_of(before));
+    const bool is_surplus =
+        text(owner, {"kind"}) == "StatefulSet" && index_of(before) >= size_of(owner);
+    const std::string reason = is_surplus ? statements_[app_of(before)].reason : "";
+    if (reason == "Withdrawn" || reason == "NodeFailures") return network_.pass(kScaledAway);
     const bool is_own_gang = statements_.contains(name_of(before));
     check_stop(app_of(before), statements_[is_own_gang ? name_of(before) : app_of(before)]);
   } else if (resource == "jobs" && before["spec"]["suspend"] < after["spec"]["suspend"]) {
@@ -229,6 +242,9 @@ void StopChecker::follow_up(const Preemption& stop, const Statement& stated) {
   if (lacks_pods)
     network_.report(
         3, stop.victim + " is stopped before the pods of " + stop.preemptors[0] + " exist");
+  const bool is_charged = !promised_[stop.preemptors[0]].since(stated.horizon).empty();
+  if (!is_charged && !past_.has_own_quota(*own.queues.begin(), own.most_gpus, past_.charged_gpus()))
+    lacked_quota_[stop.preemptors[0]] = stop.time;
   if (network_.serves_deletion) budget_ignored_at_[stop.preemptors[0]] = stop.time;
   if (!stated.slots.empty())
     loop_.after(Lag::kUsual, [=, this] { check_need(stop.victim, stop.preemptors[0], stated); });
@@ -256,8 +272,10 @@ void StopChecker::check_need(const std::string& victim, const std::string& preem
   if (std::any_of(stated.slots.begin(), stated.slots.end(), is_promised) ||
       std::any_of(stated.shed.begin(), stated.shed.end(), is_promised))
     return network_.pass(kNodeNeeded);
-  if (nodes.empty()) return network_.pass(kPromiseUnseen);
   if (lacked_quota_[preemptor] >= stated.horizon) return network_.pass(kQuotaNeeded);
+  const std::set<std::string> awaited = awaited_[preemptor].since(stated.horizon);
+  const auto is_victim = [&](const std::string& key) { return workload_of(key) == victim; };
+  if (std::none_of(awaited.begin(), awaited.end(), is_victim)) return network_.pass(kPromiseUnseen);
   network_.report(
       3, victim + " is stopped, although " + preemptor + " needs neither its nodes nor its quota");
 }
@@ -301,7 +319,8 @@ bool StopChecker::has_room(const Preemption& stop, const std::string& preemptor)
 std::optional<Verdict> StopChecker::obstacle_of(const Preemption& stop,
                                                 const std::string& preemptor) {
   const WorkloadPast& own = past_.workload(preemptor);
-  if (std::max(own.changed, own.inactive) >= stop.horizon) return kPreemptorChanged;
+  if (std::max(own.changed, own.inactive) >= stop.horizon || network_.denies_releases)
+    return kPreemptorChanged;
   std::set<std::string> nodes = promised_[preemptor].since(stop.horizon);
   nodes.merge(admitted_[preemptor].since(stop.horizon));
   // Without a record of the promise, it is somewhere in the victim's racks.
@@ -325,10 +344,9 @@ bool StopChecker::have_rules_changed(const Preemption& stop, const std::string& 
   for (const std::string& queue : past_.workload(preemptor).queues) {
     if (has_changed("localqueues", queue) || has_changed("clusterqueues", queue)) return true;
   }
-  // A key is "ml/KIND-WORKLOAD", and a budget has the name of its workload.
+  // A budget has the name of its workload.
   for (const std::string& key : awaited_[preemptor].since(stop.horizon)) {
-    const std::string name = key.substr(key.find('-') + 1);
-    if (has_changed("poddisruptionbudgets", name.substr(0, name.find('-')))) return true;
+    if (has_changed("poddisruptionbudgets", workload_of(key))) return true;
   }
   const std::string& priority_class =
       text(workloads_.owner(preemptor), {"spec", "template", "spec", "priorityClassName"});
@@ -342,6 +360,11 @@ std::optional<Verdict> StopChecker::loss_of_room(const Preemption& stop,
     return kPodsUnknown;
   std::optional<Verdict> verdict;
   for (const auto& [name, other] : past_.workloads()) {
+    // The promise of a Workload ends when Kueue takes the admissions of its victims back.
+    const bool reserves = !server_.get("workloads", name).is_null() && other.waited == kStill &&
+                          other.waited_since >= stop.horizon &&
+                          *other.priorities.rbegin() > *own.priorities.rbegin();
+    if (reserves) return kOvertaken;
     if (other.started_pod < stop.time) continue;
     if (!holds_room_) return kRoomNotHeld;
     const bool was_promoted = other.changed >= stop.time && other.priorities.size() > 1 &&

@@ -37,13 +37,14 @@ void check_shares(const Findings& all) {
   std::cout << all.stopped_pods << " running pods were stopped\n";
 }
 
-/// It plays one of each `stride` seeds.
+/// It plays the seeds 1, 1 + `stride` and so on, or any single seed.
 void play_histories(const std::function<Outcome(std::uint64_t)>& play, std::uint64_t stride = 1) {
   const std::uint64_t first = from_environment("TESSERA_FIRST_HISTORY", 1),
                       count =
                           from_environment("TESSERA_HISTORIES", test::soaked(kUsualHistories, 20U));
   Findings all;
-  for (std::uint64_t seed = first; seed < first + count; seed += stride) {
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    if (count > 1 && (seed - 1) % stride != 0) continue;
     const Outcome outcome = play(seed);
     if (!outcome.violation.empty()) ADD_FAILURE() << "seed " << seed << ": " << outcome.violation;
     if (const char* path = std::getenv("TESSERA_HISTORY_LOG")) std::ofstream(path) << outcome.log;
