@@ -14,6 +14,8 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
     kPromiseUnseen{"victim", "no Gang has shown the promise that awaited the victim", 2},
+    kChargeUnseen{"victim", "a fault has delayed the write of an admission that uses the quota",
+                  0.1},
     kPreemptorChanged{"stop", "the preemptor is changed, held or denied before its promise ends",
                       4},
     kNodeChanged{"stop", "a promised node fails or leaves its rack before the promise ends", 1.5},
@@ -276,6 +278,9 @@ void StopChecker::check_need(const std::string& victim, const std::string& preem
   const std::set<std::string> awaited = awaited_[preemptor].since(stated.horizon);
   const auto is_victim = [&](const std::string& key) { return workload_of(key) == victim; };
   if (std::none_of(awaited.begin(), awaited.end(), is_victim)) return network_.pass(kPromiseUnseen);
+  const bool is_quota_used_up = !past_.has_own_quota(*past_.workload(preemptor).queues.begin(),
+                                                     stated.slots[0].gpus, past_.charged_gpus());
+  if (is_quota_used_up && network_.lag.is_raised()) return network_.pass(kChargeUnseen);
   network_.report(
       3, victim + " is stopped, although " + preemptor + " needs neither its nodes nor its quota");
 }
