@@ -16,7 +16,9 @@ constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
     kDoesNotFit{"waiting gang at rest", "it does not fit"},
     kBehindHolder{"waiting gang at rest", "it fits only on hosts that may be reserved", 6},
     kCannotPreempt{"waiting gang above lower priorities", "their room and quota are not enough"},
-    kCannotReclaim{"waiting gang within its quota", "no smaller borrowers would make room"};
+    kCannotReclaim{"waiting gang within its quota", "no smaller borrowers would make room"},
+    kReclaimMissed{"waiting gang within its quota",
+                   "the greedy search by racks has missed a set, and the Gang says so", 3};
 
 std::set<std::string> recorded_nodes(const Json& gang) {
   std::set<std::string> nodes;
@@ -342,7 +344,7 @@ bool Checker::could_reclaim(const Json& owner, Usage used, std::span<const Borro
   return could_reclaim(owner, std::move(used), borrowers.subspan(1));
 }
 
-void Checker::check_reclaim(const Json& owner, Holders holders, Usage& used) {
+void Checker::check_reclaim(const Json& owner, const Json& gang, Holders holders, Usage& used) {
   const std::string& queue = text(owner, {"metadata", "labels", kQueueLabel});
   const std::int64_t gpus = least_pods(owner) * gpus_of(workloads_.next_pod(owner, 0));
   const bool is_within_quota = !server_.get("clusterqueues", queue).is_null() &&
@@ -355,6 +357,9 @@ void Checker::check_reclaim(const Json& owner, Holders holders, Usage& used) {
   };
   if (!reclaims(used)) return network_.pass(kCannotReclaim);
   if (can_hold_back(holders, used, reclaims)) return network_.pass(kBehindHolder);
+  if (text(gang, {"status", "message"}).find("would not free enough whole racks") !=
+      std::string::npos)
+    return network_.pass(kReclaimMissed);
   report(5, name_of(owner) + " could reclaim its quota");
 }
 
@@ -496,7 +501,7 @@ void Checker::check_workload(const Json& owner, const Json& gang, Holders holder
     network_.pass(has_room ? kBehindHolder : kDoesNotFit);
     if (has_room && !can_hold_back(holders, used, [&](Usage& taken) { return fits(owner, taken); }))
       report(5, what + " fits");
-    if (!has_room) check_reclaim(owner, holders, used);
+    if (!has_room) check_reclaim(owner, gang, holders, used);
     if (!has_room) check_preemption(owner, gang, holders, used);
   }
   if (text(gang, {"status", "ready"}) !=

@@ -57,7 +57,7 @@ DeadlineChecker::Pods DeadlineChecker::pods_of(const Json& gang) {
     ++pods.live;
     if (node_of(pod).empty()) continue;
     ++pods.released;
-    pods.released_names += name + " ";
+    pods.released_uids += text(pod, {"metadata", "uid"});
     pods.bound += text(pod, {"spec", "nodeName"}).empty() ? 0 : 1;
     pods.running += is_running(pod) && !server_.get("nodes", node_of(pod)).is_null() ? 1 : 0;
     pods.ready += is_ready(pod) ? 1 : 0;
@@ -100,6 +100,10 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_start(const Json& gan
   const bool awaits_pods = is_job && pods.terminating == 0 && pods.live < std::ssize(hosts);
   const bool is_elastic = least_pods(owner) < wanted_pods(owner) &&
                           size_of(owner) == number(owner, {"spec", "completions"});
+  // Evicting an added pod may fail its Job, and a suspension would stop the healthy pods.
+  const std::int64_t size = number(gang, {"status", "requeueState", "progress", "size"});
+  const bool keeps_added_pod =
+      is_job && size > 0 && pods.bound >= size && number(owner, {"spec", "backoffLimit"}) < 1000;
   std::string checks;
   for (const std::string& name : workloads_.pods_of("idle")) {
     const Json& pod = server_.get("pods", name);
@@ -116,9 +120,9 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_start(const Json& gan
        awaits_pods && is_elastic && pods.running >= least_pods(owner) && pods.running == pods.live,
        kBindTimeout, std::to_string(pods.live) + " of " + std::to_string(hosts.size())},
       {"a released pod is not bound",
-       is_admitted(gang) && !owner.is_null() && pods.bound < pods.released &&
+       is_admitted(gang) && !owner.is_null() && pods.bound < pods.released && !keeps_added_pod &&
            !network_.denies_releases,
-       kBindTimeout, pods.released_names + std::to_string(pods.bound)},
+       kBindTimeout, pods.released_uids + std::to_string(pods.bound)},
       {"its pods are not ready",
        is_job && !own.was_ready && pods.bound > pods.ready &&
            options_.configuration.find("waitForPodsReady") != std::string::npos,
@@ -162,9 +166,9 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_damage(const Json& ga
        lacks_slots && has_deleted_node && pods.live >= std::ssize(slots), 3 * kSecond,
        std::to_string(own.repairs)},
       {"an optional subgroup is below its minimum", is_tree && has_broken_replica(pods),
-       grace > 0 ? grace : kMaxWait, pods.released_names},
+       grace > 0 ? grace : kMaxWait, pods.released_uids},
       {"a PodGroup is below its minimum", is_tree && has_lost_pods, grace > 0 ? grace : kMaxWait,
-       pods.released_names},
+       pods.released_uids},
   };
 }
 
@@ -193,11 +197,11 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_stop(const Json& gang
   const bool stops = is_evicted && pods.released > 0;
   return {
       {"its eviction ends no pod", stops && !has_budget && !may_await_other, kBindTimeout,
-       pods.released_names},
+       pods.released_uids},
       {"a disruption budget blocks its eviction", stops && has_budget && !is_requested,
-       2 * kBindTimeout, pods.released_names},
+       2 * kBindTimeout, pods.released_uids},
       {"it waits for the eviction of another victim", stops && !has_budget && may_await_other,
-       3 * kBindTimeout, pods.released_names},
+       3 * kBindTimeout, pods.released_uids},
       {"its pods stay Terminating", is_evicted && pods.released == 0, kLongestStop - 5 * kSecond},
   };
 }

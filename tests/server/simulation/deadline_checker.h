@@ -19,7 +19,7 @@ class DeadlineChecker {
   /// The pods of one Gang.
   struct Pods {
     std::int64_t live = 0, released = 0, bound = 0, running = 0, ready = 0, terminating = 0;
-    std::string released_names = {};
+    std::string released_uids = {};
   };
   struct Row {
     std::string_view state;

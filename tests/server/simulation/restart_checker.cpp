@@ -16,7 +16,7 @@ constexpr Verdict kTimeIsUp{kEndOfRestart, "it has lacked pods for maxWait"},
     kCannotStart{kEndOfRestart, "one of its present nodes takes no pod, or has left its rack", 15},
     kRunsAgain{kReturn, "it runs again in time"},
     kLosesChance{kReturn, "its rack, quota, pods or admission are lost before it is due", 20},
-    kBehindReservation{kReturn, "a gang of at least its priority has a reservation", 10};
+    kBehindReservation{kReturn, "a gang that goes before it has a reservation", 10};
 
 /// The leader needs this long to free a rack and start a gang there.
 constexpr std::int64_t kReturnTime = kLongestStop + 5 * kSecond;
@@ -168,7 +168,10 @@ void RestartChecker::check_return(const Json& job, const Json& gang, Run& run) {
   const std::int64_t priority = *past_.workload(name_of(job)).priorities.begin();
   for (const auto& [name, other] : server_.all("gangs")) {
     const std::set<std::int64_t>& priorities = past_.workload(app_of_gang(other)).priorities;
-    const bool goes_first = !priorities.empty() && *priorities.rbegin() >= priority;
+    const bool shares_by_use =
+        !field(server_.get("clusterqueues", queue_of(job)), {"spec", "admissionScope"}).is_null();
+    const bool goes_first =
+        shares_by_use || (!priorities.empty() && *priorities.rbegin() >= priority);
     const bool is_behind = name != name_of(gang) && goes_first && !is_admitted(gang) &&
                            !text(other, {"status", "requeueState", "startsAt"}).empty();
     if (!is_behind) continue;

@@ -14,17 +14,19 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
     kPromiseUnseen{"victim", "no Gang has shown the promise that awaited the victim", 2},
-    kChargeUnseen{"victim", "a fault has delayed the write of an admission that uses the quota",
-                  0.1},
+    kChargeUnseen{"victim", "a decision that no Gang shows yet uses the quota", 0.2},
+    kLossUnseen{"displacement", "a node has failed before any Gang showed the admission", 3},
     kPreemptorChanged{"stop", "the preemptor is changed, held or denied before its promise ends",
                       4},
     kNodeChanged{"stop", "a promised node fails or leaves its rack before the promise ends", 1.5},
     kRulesChanged{"stop", "a queue or class of the preemptor, or a victim's budget, changes", 0.5},
-    kOvertaken{"stop", "a new gang that goes before the preemptor takes or reserves the room", 2},
+    kOvertaken{"stop", "a new gang that may evict the preemptor takes the room", 2},
     kTakenByWaiter{"stop", "a gang that already waited and may evict the preemptor takes the room",
                    2},
     kPodsUnknown{"stop", "the preemptor is suspended, and its pods differ from its template", 2.5},
-    kRoomNotHeld{"stop", "the profile holds no room for a preemptor", 3},
+    kRoomNotHeld{"stop",
+                 "no room is held, by the profile or once Kueue has ended the victim's admission",
+                 3},
     kScaledAway{"stop", "the owner has already scaled the pod away", 0.2},
     kLateWrite{"stop", "a delayed write has admitted or evicted a Workload, or released a pod",
                0.5};
@@ -64,7 +66,8 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
               slots_of(admission_of(after)),
               stops(before) ? stated.horizon : network_.lag.horizon(),
               slots_of(field(status, {"requeueState", "shed", "admission"})),
-              field(status, {"requeueState", "progress", "ran"}) == true};
+              field(status, {"requeueState", "progress", "ran"}) == true,
+              stops(before) ? stated.began : loop_.now()};
   } else if (resource == "pods" && is_running(before) && !is_running(after)) {
     ++network_.findings.stopped_pods;
     if (!leaf_of(before).empty() && statements_[app_of(before)].reason == "Shrinking")
@@ -75,7 +78,12 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     const std::string reason = is_surplus ? statements_[app_of(before)].reason : "";
     if (reason == "Withdrawn" || reason == "NodeFailures") return network_.pass(kScaledAway);
     const bool is_own_gang = statements_.contains(name_of(before));
-    check_stop(app_of(before), statements_[is_own_gang ? name_of(before) : app_of(before)]);
+    const std::string group = "group-of-" + app_of(before);  // It owns the Gang of a deleted Job.
+    const std::string& gang_owner = is_own_gang ? name_of(before)
+                                    : owner.is_null() && statements_.contains(group)
+                                        ? group
+                                        : app_of(before);
+    check_stop(app_of(before), statements_[gang_owner]);
   } else if (resource == "jobs" && before["spec"]["suspend"] < after["spec"]["suspend"]) {
     const std::int64_t pods = past_.running(name_of(after));
     network_.findings.stopped_pods += pods;
@@ -205,11 +213,15 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
       key == std::string::npos
           ? ""
           : "-" + message.substr(key + 3, message.find(' ', key) - key - 3) + "-";
+  Preemption in_cohort = stop;
   for (const auto& [name, past] : past_.workloads()) {
     const bool is_named = named.empty() || named.find("-" + name + "-") != std::string::npos;
     if (!is_named || past.waited < stop.horizon) continue;
     if (may_preempt(past, past_.workload(victim), stated.horizon)) stop.preemptors.push_back(name);
+    if (may_preempt(past, past_.workload(victim), kNever)) in_cohort.preemptors.push_back(name);
   }
+  if (stop.preemptors.empty() && !named.empty() && !in_cohort.preemptors.empty())
+    return loop_.after(Lag::kUsual, [=, this] { check_later_borrower(in_cohort, stated); });
   if (stop.preemptors.empty())
     return network_.report(3, victim + " is stopped, although nobody may preempt it: " + message);
   follow_up(stop, named.empty() ? Statement() : stated);
@@ -219,7 +231,11 @@ void StopChecker::check_displacement(const std::string& victim, const Statement&
   const std::size_t end = stated.message.find(", which has lost a node"),
                     begin = stated.message.rfind('/', end) + 1;
   const std::string gang = stated.message.substr(begin, end - begin);
-  if (!past_.may_displace(past_.workload(gang), past_.workload(victim), stated.horizon))
+  const auto has_failed = [&](const auto& node) { return node.second.unhealthy >= stated.horizon; };
+  const bool is_loss_unseen = admitted_[gang].since(kNever).empty() &&
+                              std::any_of(past_.nodes().begin(), past_.nodes().end(), has_failed);
+  if (!past_.may_displace(past_.workload(gang), past_.workload(victim),
+                          is_loss_unseen ? kNever : stated.horizon))
     return network_.report(
         3, victim + " is stopped, although " + gang + " may not displace it: " + stated.message);
   const std::set<std::string>&own = past_.workload(gang).queues,
@@ -229,7 +245,7 @@ void StopChecker::check_displacement(const std::string& victim, const Statement&
                                   past_.has_borrowed_throughout(*own.begin(), stated.horizon);
   if (could_be_reclaimed)
     return network_.report(3, victim + " is displaced by " + gang + ", from which it can reclaim");
-  network_.pass(kMayDisplace);
+  network_.pass(is_loss_unseen ? kLossUnseen : kMayDisplace);
   Preemption stop = preemption_of(victim);
   stop.preemptors = {gang};
   follow_up(stop, stated);
@@ -251,6 +267,14 @@ void StopChecker::follow_up(const Preemption& stop, const Statement& stated) {
   if (!stated.slots.empty())
     loop_.after(Lag::kUsual, [=, this] { check_need(stop.victim, stop.preemptors[0], stated); });
   await_preemptor(stop);
+}
+
+/// The leader counts the quota of a gang from its decision on, and writes the Gang a moment later.
+void StopChecker::check_later_borrower(const Preemption& stop, const Statement& stated) {
+  if (!may_preempt(past_.workload(stop.preemptors[0]), past_.workload(stop.victim), stop.time))
+    return network_.report(3, stop.victim + " is stopped, although its queue does not borrow");
+  network_.pass(kChargeUnseen);
+  follow_up(stop, stated);
 }
 
 void StopChecker::note_promise(const Json& gang) {
@@ -275,7 +299,7 @@ void StopChecker::check_need(const std::string& victim, const std::string& preem
       std::any_of(stated.shed.begin(), stated.shed.end(), is_promised))
     return network_.pass(kNodeNeeded);
   if (lacked_quota_[preemptor] >= stated.horizon) return network_.pass(kQuotaNeeded);
-  const std::set<std::string> awaited = awaited_[preemptor].since(stated.horizon);
+  const std::set<std::string> awaited = awaited_[preemptor].since(stated.began - Lag::kUsual);
   const auto is_victim = [&](const std::string& key) { return workload_of(key) == victim; };
   if (std::none_of(awaited.begin(), awaited.end(), is_victim)) return network_.pass(kPromiseUnseen);
   const bool is_quota_used_up = !past_.has_own_quota(*past_.workload(preemptor).queues.begin(),
@@ -290,6 +314,14 @@ void StopChecker::await_preemptor(Preemption stop) {
     if (past_.workload(name).started_pod >= stop.time) return network_.pass(kPreemptorStarts);
     if (stop.is_held && !stop.obstacle) stop.obstacle = obstacle_of(stop, name);
   }
+  const Json& victim = server_.get("workloads", stop.victim);
+  const std::set<std::string> pods = workloads_.pods_of(stop.victim);
+  const auto lingers = [&](const std::string& pod) {
+    return is_terminating(server_.get("pods", pod));
+  };
+  if (!victim.is_null() && !is_true(victim, "QuotaReserved") &&
+      std::any_of(pods.begin(), pods.end(), lingers))
+    stop.pods_outlast_admission = true;
   const bool may_be_unwritten = network_.lag.horizon() <= stop.time;
   stop.is_held = stop.is_held && (may_be_unwritten ||
                                   std::any_of(stop.preemptors.begin(), stop.preemptors.end(),
@@ -351,7 +383,11 @@ bool StopChecker::have_rules_changed(const Preemption& stop, const std::string& 
   }
   // A budget has the name of its workload.
   for (const std::string& key : awaited_[preemptor].since(stop.horizon)) {
-    if (has_changed("poddisruptionbudgets", workload_of(key))) return true;
+    const std::string victim = workload_of(key);
+    // A budget covers a pod only once that runs.
+    const bool has_new_pod = !server_.get("poddisruptionbudgets", victim).is_null() &&
+                             past_.workload(victim).started_pod >= stop.horizon;
+    if (has_changed("poddisruptionbudgets", victim) || has_new_pod) return true;
   }
   const std::string& priority_class =
       text(workloads_.owner(preemptor), {"spec", "template", "spec", "priorityClassName"});
@@ -365,11 +401,12 @@ std::optional<Verdict> StopChecker::loss_of_room(const Preemption& stop,
     return kPodsUnknown;
   std::optional<Verdict> verdict;
   for (const auto& [name, other] : past_.workloads()) {
-    // The promise of a Workload ends when Kueue takes the admissions of its victims back.
-    const bool reserves = !server_.get("workloads", name).is_null() && other.waited == kStill &&
-                          other.waited_since >= stop.horizon &&
-                          *other.priorities.rbegin() > *own.priorities.rbegin();
-    if (reserves) return kOvertaken;
+    const bool may_reserve = other.waited == kStill && other.waited_since >= stop.horizon;
+    const bool is_higher_workload = may_reserve && !server_.get("workloads", name).is_null() &&
+                                    *other.priorities.rbegin() > *own.priorities.rbegin();
+    const bool may_pass =
+        stop.pods_outlast_admission && (may_reserve || other.started_pod >= stop.time);
+    if (!verdict && (is_higher_workload || may_pass)) verdict = kRoomNotHeld;
     if (other.started_pod < stop.time) continue;
     if (!holds_room_) return kRoomNotHeld;
     const bool was_promoted = other.changed >= stop.time && other.priorities.size() > 1 &&

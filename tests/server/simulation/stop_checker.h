@@ -26,12 +26,14 @@ class StopChecker {
     std::int64_t horizon = kNever;        // The leader knew all that had happened before this time.
     std::vector<RecordedSlot> shed = {};  // These are no longer among the `slots`.
     bool has_run = false;
+    std::int64_t began = kNever;
   };
   struct Preemption {
     std::string victim;
     std::vector<std::string> preemptors;  // There are several if the record names none.
     std::int64_t time = 0, horizon = 0;
     std::set<std::string> racks;           // The victim ran there.
+    bool pods_outlast_admission = false;   // The victim is a Workload of Kueue.
     bool is_held = true;                   // The room may still be held for a preemptor.
     std::optional<Verdict> obstacle = {};  // It has come while the room was held.
   };
@@ -47,6 +49,7 @@ class StopChecker {
   void check_preemption(const std::string& victim, const Statement& stated);
   void check_displacement(const std::string& victim, const Statement& stated);
   void follow_up(const Preemption& stop, const Statement& stated);
+  void check_later_borrower(const Preemption& stop, const Statement& stated);
   void note_promise(const Json& gang);
   void check_need(const std::string& victim, const std::string& preemptor, const Statement& stated);
   void await_preemptor(Preemption stop);
