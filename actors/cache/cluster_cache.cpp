@@ -443,7 +443,8 @@ ClusterCache::Followed ClusterCache::update_node(const topology::NodeRecord& rec
   if (deleted_.erase(record.name) > 0) {
     cluster_->set_deleted(*node, false);
     forget_other_worlds();
-    stale_ = stale_ || counts_by_domain() || may_claim_deleted_;
+    stale_ =
+        stale_ || counts_by_domain() || may_claim_deleted_ || left_behind_on_.contains(record.name);
   }
   const topology::NodeRecord before =
       std::exchange(state_.own_nodes[topology::index(*node)], record);
@@ -558,8 +559,13 @@ void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admi
 
   for (std::size_t i = 0; i < pods.size(); ++i) {
     const bool counts = current_->counts(*pods[i]);
+    // As in a new engine, the gang pays only for the slot that has left a deleted node.
+    const bool is_left_behind = stood_for && counts && pods[i]->charge &&
+                                deleted_.contains(Symbol::find(pods[i]->node.view()));
+    if (is_left_behind) left_behind_on_.insert(Symbol::find(pods[i]->node.view()));
     if (pods[i]->charge)
-      count_quota(*pods[i], admitted == nullptr || (stood_for && counts), credit.of(*pods[i]));
+      count_quota(*pods[i], admitted == nullptr || (stood_for && counts && !is_left_behind),
+                  credit.of(*pods[i]));
     if (before[i].has_value() == counts) continue;
     touched_.push_back(before[i] ? *before[i] : *cluster_->find_node(pods[i]->node.view()));
     note_use(*pods[i], touched_.back(), counts ? 1 : -1);

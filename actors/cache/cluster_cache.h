@@ -182,6 +182,8 @@ class ClusterCache {
   /// here, and a deleted one stays in the list as a node that is not ready.
   std::map<Symbol, topology::NodeRecord, topology::ByText> added_;
   std::set<Symbol, topology::ByText> deleted_;
+  std::set<Symbol, topology::ByText>
+      left_behind_on_;              // If one of these returns, its pods use quota again.
   bool may_claim_deleted_ = false;  // an admission with exclusive groups may name such a node
   using ByNode = std::map<std::string, std::set<PodKey>, std::less<>>;
   std::map<std::string, ByNode> pods_of_;  // by workload

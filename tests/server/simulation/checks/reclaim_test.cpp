@@ -136,5 +136,20 @@ TEST_F(Reclaims, NobodyIsStoppedForADecisionOnOutdatedPods) {
   EXPECT_THAT(running("urgent"), SizeIs(4));
 }
 
+TEST_F(Reclaims, APodOnADeletedNodeDoesNotMakeItsQueueBorrow) {
+  add_queue("a", 8, true);
+  add_queue("b", 100, true);
+  controllers.set_orphan_delay(60 * kSecond);
+  add_job({"train", 2});
+  serve();
+  add_job({"other", 3, Way::kGate, "b"});
+  run(10);
+  const std::string survivor = pod("train", 1);
+  server.erase("nodes", node(pod("train", 0)));
+  run(30);
+  EXPECT_THAT(running("train"), Contains(survivor));
+  EXPECT_THAT(events("train"), Not(HasSubstr("Preempted")));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
