@@ -127,7 +127,8 @@ class Round {
     }
     if (!fits || overlaps(entry)) return refuse(entry, true);
     if (deferred || nomination.mode == Mode::kPreempt) return preempt(entry);
-    if (auto fault = preemptor_.guarantee_fault(*entry.workload, *entry.queue, nomination.pod_sets);
+    if (auto fault =
+            preemptor_.guarantees().fault(*entry.workload, *entry.queue, nomination.pod_sets);
         !fault.empty())
       return refuse(entry, false, std::move(fault));
     builder_.admit(entry.window, 0, std::move(nomination.pod_sets), round_, entry.nanoseconds);

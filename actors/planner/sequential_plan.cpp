@@ -281,7 +281,7 @@ class SequentialPlan {
     const std::int64_t nanoseconds = context_->clock() - start;
     RefusedWorkload told;
     if (attempt.placed)
-      told.detail = preemptor_.guarantee_fault(*planned, *standing.queue, attempt.pod_sets);
+      told.detail = preemptor_.guarantees().fault(*planned, *standing.queue, attempt.pod_sets);
     if (attempt.placed && told.detail.empty()) {
       builder_.admit(window, at, std::move(attempt.pod_sets), 0, nanoseconds);
       return true;
@@ -390,7 +390,7 @@ class SequentialPlan {
       backfill_->without_reserved(gang, search);
     }
     if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
-        !preemptor_.guarantee_fault(workload, queue, found->pod_sets).empty())
+        !preemptor_.guarantees().fault(workload, queue, found->pod_sets).empty())
       return std::nullopt;
     return found;
   }

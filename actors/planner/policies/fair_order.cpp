@@ -51,7 +51,7 @@ Tournament fair_order(const PlanContext& context, Preemptor& preemptor,
   Ledger& ledger = context.worlds->current().scratch_ledger();
   return {ledger, [&](QuotaNode node, std::size_t entry) {
             return ledger.is_kai(node)
-                       ? kai_bid(preemptor.kai_shares(), node, *contenders[entry].workload)
+                       ? kai_bid(preemptor.guarantees().shares(), node, *contenders[entry].workload)
                        : kueue_bid(ledger, preemptor.fair_shares(), node, contenders[entry]);
           }};
 }

@@ -141,7 +141,7 @@ RefusedWorkload growth_obstacle(const PlanContext& context, Preemptor& preemptor
   if (!step) return why;
   const std::span<const Flavor> flavors = context.definitions->flavors;
   Ledger& ledger = context.worlds->current().scratch_ledger();
-  ledger.set_ceiling(preemptor.guarantee_left(*gang.workload, queue));
+  ledger.set_ceiling(preemptor.guarantees().left(*gang.workload, queue));
   auto chosen =
       choose_flavors({gang.workload.get(), *step, &queue, flavors, &ledger, context.rule()},
                      flavors_not_held(gang.admission.get(), flavors));
@@ -167,7 +167,7 @@ Attempt evaluate_growth(const PlanContext& context, const Workload& workload,
 Attempt allowed_growth(const PlanContext& context, Preemptor& preemptor, const Admitted& gang,
                        const PlanQueue& queue) {
   Ledger& ledger = context.worlds->current().scratch_ledger();
-  ledger.set_ceiling(preemptor.guarantee_left(*gang.workload, queue));
+  ledger.set_ceiling(preemptor.guarantees().left(*gang.workload, queue));
   Attempt attempt = evaluate_growth(context, *gang.workload, queue, *gang.admission);
   ledger.set_ceiling({});
   attempt.placed = attempt.placed && grows_in_place(context, *gang.admission, attempt.pod_sets) &&

@@ -54,14 +54,10 @@ Demand Preemptor::demand_of(const Workload& workload, const PlanQueue& queue,
 }
 
 Preemptor::Preemptor(const PlanContext& context)
-    : context_(context), fair_shares_(books().ledger()), shedding_(state_in(context).shedding) {
-  // The requests of the queues are those from before the plan, so their usage must be too.
-  if (context.options->profile.kai_actions == 0) return;
-  kai_shares();
-  for (const auto& [gang, promised] : state_in(context).promises) {
-    if (!promised.workload->is_preemptible()) guaranteed_[gang] = promised.promise;
-  }
-}
+    : context_(context),
+      fair_shares_(books().ledger()),
+      guarantees_(context),
+      shedding_(state_in(context).shedding) {}
 
 /// Kueue does not read the field.
 bool Preemptor::is_forbidden(const Workload& workload) const {
@@ -228,7 +224,7 @@ std::unique_ptr<Rules> Preemptor::displacement(const Contest& contest) {
   const bool has_kai_queues = !context_.definitions->inventory->kai_queues.empty();
   return displacement_rules(
       contest, {displaces_below_, (context_.options->profile.kai_actions & config::kReclaim) != 0,
-                has_kai_queues ? &kai_shares() : nullptr, &retry_at_});
+                has_kai_queues ? &guarantees_.shares() : nullptr, &retry_at_});
 }
 
 /// Only rounds use the rank of a resource group's only flavor.
@@ -400,7 +396,7 @@ std::optional<Preemption> Preemptor::search_for_more(GangId gang, const PlanQueu
 Preemption Preemptor::search_whole(const Workload& workload, const PlanQueue& queue) {
   const Attempt at_best =
       context_.planner->evaluate(workload, queue, context_.worlds->empty(), QuotaRule::kMaximum);
-  if (!at_best.placed || !guarantee_fault(workload, queue, at_best.pod_sets).empty()) return {};
+  if (!at_best.placed || !guarantees_.fault(workload, queue, at_best.pod_sets).empty()) return {};
   Demand demand = demand_of(workload, queue, at_best.pod_sets);
   for (const auto& [column, amount] : demand.use) demand.contested.push_back(column);
   if (workload.gang.is_tree() && !room_needs(workload, queue, context_).empty() &&
@@ -444,7 +440,7 @@ Preemption Preemptor::search_kai(const Demand& demand) {
       return true;
     };
     const auto rules = [&](const Contest& contest) {
-      return kai_rules(contest, {action, &kai_shares(), places_all, &retry_at_});
+      return kai_rules(contest, {action, &guarantees_.shares(), places_all, &retry_at_});
     };
     Preemption found = choose(demand, rules, action != config::kConsolidate && may_shrink());
     for (Victim& victim : found.victims) {
@@ -566,7 +562,7 @@ std::shared_ptr<const Preemption> Preemptor::commit(GangId gang, const Workload&
   found.is_held = context_.options->profile.hold || promise.grows;
   found.promise = std::make_shared<Promise>(std::move(promise));
   books().promise(gang, workload, found.promise->admission);
-  if (needs_guarantee(workload, queue)) guaranteed_[gang] = found.promise;
+  guarantees_.note_promise(gang, workload, queue, found.promise);
   for (Victim& victim : found.victims) {
     if (!victim.promise) continue;
     victim.promise =
@@ -591,74 +587,6 @@ Preemptor::Gone::Gone(Preemptor& of, const Workload& preemptor, std::set<GangId>
     trial_.release(trial_.keep(
         of.books().held_of_part(*held.workload, last_ranks(*held.admission, *shed->second))));
   }
-}
-
-const KaiShares& Preemptor::kai_shares() {
-  if (kai_shares_) return *kai_shares_;
-  const Ledger& ledger = books().ledger();
-  std::map<QuotaNode, Amounts> asked = context_.worlds->holders().missing();
-  if (context_.asked != nullptr) {
-    for (const auto& [name, amounts] : *context_.asked) {
-      if (const auto node = ledger.queue(name); node && ledger.is_kai(*node))
-        asked[*node].add(amounts);
-    }
-  }
-  std::map<QuotaNode, KaiAmounts> waiting;
-  for (const auto& [node, amounts] : asked) waiting[node] = kai_amounts(amounts);
-  return kai_shares_.emplace(ledger, context_.definitions->inventory->kai_queues,
-                             context_.worlds->kai_total(), waiting);
-}
-
-bool Preemptor::needs_guarantee(const Workload& workload, const PlanQueue& queue) const {
-  return queue.is_kai && context_.options->profile.kai_actions != 0 && !workload.is_preemptible() &&
-         !context_.options->ignore_quota;
-}
-
-KaiAmounts Preemptor::guarantee_left(QuotaNode node) {
-  const Ledger& ledger = books().ledger();
-  KaiAmounts left = kai_shares().deserved(node);
-  const auto subtract = [&](const KaiAmounts& used) {
-    for (std::size_t r = 0; r < left.size(); ++r)
-      left.at(r) = std::max<std::int64_t>(0, left.at(r) - used.at(r));
-  };
-  subtract(context_.worlds->holders().guaranteed(node));
-  for (const auto& [gang, promise] : guaranteed_) {
-    std::optional<QuotaNode> at = ledger.queue(promise->admission.cluster_queue);
-    while (at && at != node) at = ledger.parent(*at);
-    if (!at || !books().has_promise(gang)) continue;
-    for (const PodSetAssignment& each : promise->admission.pod_sets)
-      subtract(kai_amounts(each.usage));
-  }
-  return left;
-}
-
-QuotaUse Preemptor::guarantee_left(const Workload& workload, const PlanQueue& queue) {
-  QuotaUse least;
-  if (!needs_guarantee(workload, queue)) return least;
-  for (std::optional<QuotaNode> at = queue.quota; at; at = books().ledger().parent(*at)) {
-    const KaiAmounts left = guarantee_left(*at);
-    for (std::size_t r = 0; r < left.size(); ++r) {
-      std::int64_t& own = least.try_emplace(kai_shares().column(r), INT64_MAX).first->second;
-      own = std::min(own, left.at(r));
-    }
-  }
-  return least;
-}
-
-std::string Preemptor::guarantee_fault(const Workload& workload, const PlanQueue& queue,
-                                       const PodSetDecisions& pod_sets) {
-  if (!needs_guarantee(workload, queue)) return {};
-  const Ledger& ledger = books().ledger();
-  const KaiAmounts step = kai_shares().amounts_of(quota_use_of(pod_sets, ledger, *queue.quota));
-  for (std::optional<QuotaNode> at = queue.quota; at; at = ledger.parent(*at)) {
-    const KaiAmounts left = guarantee_left(*at);
-    for (std::size_t r = 0; r < step.size(); ++r) {
-      if (step.at(r) > left.at(r))
-        return std::string("it is not preemptible, and would exceed the ") +
-               std::array{"cpu", "memory", "gpu"}.at(r) + " quota of Queue " + ledger.name(*at);
-    }
-  }
-  return {};
 }
 
 }  // namespace tessera::core

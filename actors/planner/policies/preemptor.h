@@ -10,6 +10,7 @@
 
 #include "actors/flavors/flavor_scan.h"
 #include "actors/planner/evaluation/plan.h"
+#include "actors/planner/policies/kai_guarantees.h"
 #include "actors/preemption/best_domains.h"
 #include "actors/preemption/victim_choice.h"
 #include "model/preemption.h"
@@ -90,12 +91,7 @@ class Preemptor {
     Trial trial_;
   };
 
-  /// Why a gang that is not preemptible exceeds what its KAI Queues deserve. Empty: it does not.
-  std::string guarantee_fault(const Workload& workload, const PlanQueue& queue,
-                              const PodSetDecisions& pod_sets);
-  /// Returns how much more such a gang may take. It is empty for any other gang.
-  QuotaUse guarantee_left(const Workload& workload, const PlanQueue& queue);
-  const KaiShares& kai_shares();
+  KaiGuarantees& guarantees() { return guarantees_; }
   FairShares& fair_shares() { return fair_shares_; }
   std::int64_t retry_at() const { return retry_at_; }
   /// Returns true, and asks for a retry, if the gang must not evict to grow in this instant.
@@ -111,8 +107,6 @@ class Preemptor {
                      const PreemptionPolicy& policy);
   std::unique_ptr<Rules> displacement(const Contest& contest);
   bool may_shrink() const;
-  bool needs_guarantee(const Workload& workload, const PlanQueue& queue) const;
-  KaiAmounts guarantee_left(QuotaNode node);
   std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PreemptionPolicy& policy);
   bool may_share(const PlanQueue& queue, const Demand& demand) const;
   std::optional<Preemption> search_shared(const PlanQueue& queue, const Demand& demand);
@@ -131,14 +125,12 @@ class Preemptor {
 
   const PlanContext& context_;
   FairShares fair_shares_;
+  KaiGuarantees guarantees_;
   std::map<GangId, std::shared_ptr<const Admission>> shedding_;  // with the victims of this plan
-  std::optional<KaiShares> kai_shares_;
   std::optional<std::set<GangId>> claimed_;
   std::set<GangId> spared_, gone_;
   std::optional<std::vector<topology::CellId>> closed_;  // share_searches() sets it.
   std::set<std::string> withdrawn_;  // Nobody needs to wait for these claimed gangs.
-  /// The promises of gangs that are not preemptible, with those of this plan.
-  std::map<GangId, std::shared_ptr<const Promise>> guaranteed_;
   std::string blocking_budget_;
   bool reclaims_in_vain_ = false;  // The borrowers would free the quota, but not the room.
   std::int64_t retry_at_ = INT64_MAX;

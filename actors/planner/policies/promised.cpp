@@ -77,7 +77,7 @@ class PromisedTurns {
     if (stands && attempt.placed && takes_reserved_hosts(item, attempt)) attempt = {};
     if (attempt.placed && item.grows) return builder_.grow(w, 0, std::move(attempt.pod_sets), 0);
     if (attempt.placed) {
-      refused.detail = preemptor_.guarantee_fault(*item.workload, queue(w), attempt.pod_sets);
+      refused.detail = preemptor_.guarantees().fault(*item.workload, queue(w), attempt.pod_sets);
       if (refused.detail.empty()) return builder_.admit(w, 0, std::move(attempt.pod_sets), 0, 0);
       refused.reason = Reason::kQuota;
       attempt = {};
