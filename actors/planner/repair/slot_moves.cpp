@@ -3,8 +3,6 @@
 
 #include <map>
 
-#include "actors/flavors/flavors.h"
-
 namespace tessera::core {
 namespace {
 
@@ -35,6 +33,7 @@ SlotMoves::SlotMoves(const Workload& workload, const Admission& held, std::size_
       chosen_(std::move(chosen)),
       shapes_(held.pod_sets.size()),
       counts_(shapes_.size()),
+      new_flavors_(shapes_.size()),
       opened_(shapes_.size()) {
   std::vector<std::vector<ShapePtr>> seen(shapes_.size());
   for (const Slot& slot : slots_) {
@@ -55,8 +54,8 @@ SlotMoves::SlotMoves(const Workload& workload, const Admission& held, std::size_
 }
 
 /// Only the increase is checked, so a queue that is over its quota can still replace a node.
-std::optional<FlavorRejection> SlotMoves::charge(const PlanContext& context,
-                                                 const PlanQueue& queue) {
+std::optional<FlavorRejection> SlotMoves::charge(const PlanContext& context, const PlanQueue& queue,
+                                                 const PassedOver& tried) {
   std::vector<Amounts> more(counts_.size());
   std::vector<std::int64_t> grows(counts_.size());
   for (const Slot& slot : slots_) {
@@ -70,18 +69,30 @@ std::optional<FlavorRejection> SlotMoves::charge(const PlanContext& context,
   PlanQueue without_pods = queue;  // The number of pods stays the same.
   for (PlanGroup& group : without_pods.groups) std::erase(group.covered, topology::pods_resource());
   const std::span<const Flavor> flavors = context.definitions->flavors;
+  PassedOver passed_over = flavors_not_held(&held_, flavors);
+  std::erase_if(passed_over, [&](const auto& each) { return runs_again(each.first); });
+  passed_over.insert(tried.begin(), tried.end());
   const auto chosen = choose_flavors({&increase, grows, &without_pods, flavors,
                                       &context.worlds->current().ledger(), context.rule()},
-                                     flavors_not_held(&held_, flavors));
+                                     passed_over);
   if (const auto* refusal = std::get_if<FlavorRefusal>(&chosen))
     return refusal->rejections.empty() ? FlavorRejection() : refusal->rejections.front();
   for (std::size_t p = 0; p < grows.size(); ++p) {
-    for (const auto& [resource, flavor] : std::get<FlavorChoice>(chosen).pod_sets[p].by_resource) {
+    const PodSetFlavors& own = std::get<FlavorChoice>(chosen).pod_sets[p];
+    if (grows[p] == 1 && runs_again(p)) new_flavors_[p] = own.topology;
+    for (const auto& [resource, flavor] : own.by_resource) {
       if (!held_.pod_sets[p].flavors.has(resource))
         held_.pod_sets[p].flavors.set(resource, flavors[index(flavor)].name);
     }
   }
   return std::nullopt;
+}
+
+bool SlotMoves::runs_again(std::size_t pod_set) const {
+  const PodSetAssignment& held = held_.pod_sets[pod_set];
+  return held.flavors.empty() &&
+         std::all_of(held.slots.begin(), held.slots.end(),
+                     [](const SlotRun& run) { return run.wanted && run.charged->quota.empty(); });
 }
 
 void SlotMoves::open_ranks(Refit& refit) {

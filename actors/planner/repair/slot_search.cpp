@@ -38,31 +38,45 @@ SlotSearch::SlotSearch(const PlanContext& context, Admitted gang)
 }
 
 /// Returns true if the slots have found hosts.
-bool SlotSearch::move(SlotMoves moves) {
+bool SlotSearch::move(const SlotMoves& moves) {
   if (!workload().status.suspect_nodes.empty()) {
     SlotMoves elsewhere = moves;
     elsewhere.avoid_suspect_nodes();
-    const bool has_moved = move_as_filtered(std::move(elsewhere));
+    const bool has_moved = move_as_filtered(elsewhere, {});
     if (has_moved) return true;
   }
-  return move_as_filtered(std::move(moves));
+  return move_as_filtered(moves, {});
 }
 
-bool SlotSearch::move_as_filtered(SlotMoves moves) {
-  result_.rejection = moves.charge(context_, queue_ == nullptr ? PlanQueue() : *queue_);
-  if (result_.rejection) return false;
+/// `tried` has the flavors that had no room for a pod set that runs again.
+bool SlotSearch::move_as_filtered(const SlotMoves& asked, PassedOver tried) {
+  SlotMoves moves = asked;
+  std::optional<FlavorRejection> unpaid =
+      moves.charge(context_, queue_ == nullptr ? PlanQueue() : *queue_, tried);
+  if (unpaid && tried.empty()) result_.rejection = unpaid;
+  if (unpaid) return false;
+  std::optional<std::size_t> refused = place(moves);
+  if (!refused) return true;
+  const std::optional<FlavorId> flavor = moves.new_flavor(*refused);
+  return flavor && tried.emplace(*refused, *flavor).second &&
+         move_as_filtered(asked, std::move(tried));
+}
+
+/// Returns the pod set that has found no hosts, or nothing if all have.
+std::optional<std::size_t> SlotSearch::place(SlotMoves& moves) {
   const ReplacementRoom room(context_, gang_, {});
   const auto before = result_.admission ? result_.admission : gang_.admission;
-  Refit refit(context_, moves.workload(), *before);
+  Refit refit(context_, moves.workload(), moves.has_new_flavor() ? moves.held() : *before);
   moves.open_ranks(refit);
   solver::Answer answer = second_lost_ ? stale_refusal(0, *second_lost_) : refit.search();
   if (auto* refusal = std::get_if<solver::Refusal>(&answer)) {
+    const std::size_t pod_set = refusal->pod_set;
     result_.rejection = context_.planner->rejection_of(std::move(*refusal), refit.choice());
-    return false;
+    return pod_set;
   }
   moves.take(refit, std::get<solver::Placement>(std::move(answer)), result_);
   book_moved();
-  return true;
+  return std::nullopt;
 }
 
 void SlotSearch::book_moved() {
@@ -72,9 +86,9 @@ void SlotSearch::book_moved() {
 
 void SlotSearch::move_together(const SlotFilter& chosen) {
   for (std::size_t round = 0; !is_complete();) {
-    SlotMoves moves(workload(), current(), round, chosen);
+    const SlotMoves moves(workload(), current(), round, chosen);
     if (moves.empty()) return;
-    const bool has_moved = move(std::move(moves));
+    const bool has_moved = move(moves);
     round = has_moved ? 0 : round + 1;
   }
 }

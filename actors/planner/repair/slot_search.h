@@ -35,8 +35,9 @@ class SlotSearch {
   const Admission& current() const {
     return result_.admission ? *result_.admission : *gang_.admission;
   }
-  bool move(SlotMoves moves);
-  bool move_as_filtered(SlotMoves moves);
+  bool move(const SlotMoves& moves);
+  bool move_as_filtered(const SlotMoves& asked, PassedOver tried);
+  std::optional<std::size_t> place(SlotMoves& moves);
   bool fits_former_host(const Slot& slot);
   void book_moved();
 
