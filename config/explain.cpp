@@ -110,6 +110,10 @@ std::vector<Explained> all_fields() {
                        (each.choices.empty() ? "" : "; one of " + joined(each.choices)) +
                        (each.needs_restart ? "; needs a restart" : ""),
                    each.choices});
+    if (each.conditions == nullptr) continue;
+    all.push_back({each.path + ".type",
+                   "The type of the condition, such as AcceleratedHardwareReady.", "required"});
+    all.push_back({each.path + ".status", "True, False or Unknown.", "required"});
   }
   for (const ProfileField& each : profile_fields()) {
     all.push_back(
@@ -158,7 +162,8 @@ std::vector<FieldSummary> field_summaries() {
   for (const Explained& each : all_fields()) {
     const std::string& path = each.path;
     out.push_back({path, each.about, each.choices,
-                   path == "profiles" || path == "topologies" || path == "topologies.levels"});
+                   path == "profiles" || path == "topologies" || path == "topologies.levels" ||
+                       path == "kubernetes.unhealthyNodeConditions"});
   }
   return out;
 }

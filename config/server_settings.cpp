@@ -118,9 +118,9 @@ std::vector<ServerField> store_fields() {
   };
 }
 
-std::vector<ServerField> kubernetes_fields() {
+std::vector<ServerField> scheduling_fields() {
   using enum ServerField::Type;
-  std::vector<ServerField> fields = {
+  return {
       text_field("kubernetes.mode", &Server::mode,
                  "Observe only reads the cluster. The flag --mode replaces this value.",
                  {"Schedule", "Observe"}),
@@ -141,6 +141,15 @@ std::vector<ServerField> kubernetes_fields() {
       flag_field("kubernetes.reclaimIgnoresBudgets", &Server::reclaim_ignores_budgets,
                  "If a disruption budget has blocked the return of borrowed quota for bindTimeout, "
                  "the pods are deleted."),
+      flag_field(
+          "kubernetes.forceDeleteStuckPods", &Server::force_delete_stuck_pods,
+          "A gang's pod with the annotation kueue.x-k8s.io/safe-to-forcefully-delete is deleted by "
+          "force if it still terminates on an unreachable node a minute after its grace period."),
+      {.path = "kubernetes.unhealthyNodeConditions",
+       .about = "A node that has one of these conditions, each with a type and a status, counts as "
+                "not ready.",
+       .type = kConditions,
+       .conditions = &Server::unhealthy_node_conditions},
       {.path = "kubernetes.evictPodsBelowPriority",
        .about = "Pods of other schedulers with a priority below this, and below that of a gang's "
                 "pods, are evicted if the gang needs their room.",
@@ -154,6 +163,13 @@ std::vector<ServerField> kubernetes_fields() {
                  "The gangs that the timeout of waitForPodsReady applies to. BatchJobs leaves out "
                  "services and plain pods.",
                  {"All", "BatchJobs"}),
+  };
+}
+
+std::vector<ServerField> kubernetes_fields() {
+  using enum ServerField::Type;
+  std::vector<ServerField> fields = scheduling_fields();
+  const std::vector<ServerField> others = {
       number_field(
           "kubernetes.maxRequestsInFlight", kCount, &Server::max_requests_in_flight,
           "The most requests to the API server at once, not counting watches and the Lease."),
@@ -172,6 +188,7 @@ std::vector<ServerField> kubernetes_fields() {
           "How long a request may go unaccepted, and how long its nodes may take to join."),
       number_field("kubernetes.provisioning.settleTime", kTime, &Server::settle_time,
                    "How long each requested node must be ready before the gang starts.")};
+  fields.insert(fields.end(), others.begin(), others.end());
   for (ServerField& each : fields) each.needs_restart = true;
   return fields;
 }
@@ -194,6 +211,12 @@ std::string ServerField::written(const ServerSettings& settings) const {
   if (priority != nullptr)
     return settings.*priority ? std::to_string((settings.*priority).value_or(0)) : "null";
   if (list != nullptr) return joined(settings.*list);
+  if (conditions != nullptr) {
+    std::vector<std::string> entries;
+    for (const NodeCondition& each : settings.*conditions)
+      entries.push_back("{type: \"" + each.type + "\", status: \"" + each.status + "\"}");
+    return joined(entries);
+  }
   if (type == Type::kTime) return duration_text(settings.*number);
   return type == Type::kBytes ? topology::amount_text("memory", settings.*number)
                               : std::to_string(settings.*number);

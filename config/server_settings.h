@@ -16,6 +16,12 @@ namespace tessera::config {
 
 inline constexpr std::int64_t kNanosPerSecond = 1'000'000'000, kMebibyte = 1 << 20;
 
+struct NodeCondition {
+  std::string type, status;
+  friend bool operator==(const NodeCondition&, const NodeCondition&) = default;
+};
+using NodeConditions = std::vector<NodeCondition>;
+
 struct ServerSettings {
   std::string address = "127.0.0.1:7272", metrics_address = "127.0.0.1:9272", socket;
   std::string cert_file, key_file, client_ca_file, tokens_file;
@@ -42,7 +48,8 @@ struct ServerSettings {
   std::string mode = "Schedule", scheduler_name = "tessera", suspended_jobs = "Auto";
   std::vector<std::string> queue_files;
   std::string max_exec_time = "WhenBlocking", pods_ready_scope = "All";
-  bool reclaim_ignores_budgets = false;
+  bool reclaim_ignores_budgets = false, force_delete_stuck_pods = false;
+  NodeConditions unhealthy_node_conditions;
   std::optional<std::int64_t> evict_below_priority;
   std::int64_t bind_timeout = 120 * kNanosPerSecond, max_requests_in_flight = 32;
   bool provisions = false;
@@ -55,7 +62,17 @@ struct ServerSettings {
 
 /// One field of the file.
 struct ServerField {
-  enum class Type : std::uint8_t { kText, kChoice, kCount, kBytes, kTime, kList, kFlag, kPriority };
+  enum class Type : std::uint8_t {
+    kText,
+    kChoice,
+    kCount,
+    kBytes,
+    kTime,
+    kList,
+    kFlag,
+    kPriority,
+    kConditions
+  };
 
   std::string path, about;
   Type type = Type::kText;
@@ -66,6 +83,7 @@ struct ServerField {
   std::vector<std::string> ServerSettings::*list = nullptr;         // kList
   bool ServerSettings::*flag = nullptr;                             // kFlag
   std::optional<std::int64_t> ServerSettings::*priority = nullptr;  // kPriority
+  NodeConditions ServerSettings::*conditions = nullptr;  // kConditions, which set() does not take
 
   /// The value as users write it.
   std::string written(const ServerSettings& settings) const;

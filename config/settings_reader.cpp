@@ -590,6 +590,29 @@ void SettingsReader::read_outputs(Value value, const std::string& path,
   }
 }
 
+void SettingsReader::read_node_condition(Value value, const std::string& path,
+                                         NodeConditions& all) {
+  if (!is_map(value, path, {"type", "status"}, {"type", "status"})) return;
+  NodeCondition condition{text(value["type"], path + ".type"), std::string(value["status"].text())};
+  // Helm writes an unquoted True or False in lower case.
+  if (condition.status == "true") condition.status = "True";
+  if (condition.status == "false") condition.status = "False";
+  const auto is_in_name = [](unsigned char each) {
+    return std::isalnum(each) != 0 ||
+           std::string_view("-_./").find(static_cast<char>(each)) != std::string_view::npos;
+  };
+  if (condition.type.empty() ||
+      !std::all_of(condition.type.begin(), condition.type.end(), is_in_name))
+    return report(value["type"], path + ".type",
+                  "is not the type of a condition (right: AcceleratedHardwareReady)");
+  if (condition.status != "True" && condition.status != "False" && condition.status != "Unknown")
+    return report(value["status"], path + ".status",
+                  "is not the status of a condition (right: True, False or Unknown)");
+  if (condition == NodeCondition{"Ready", "True"})
+    return report(value, path, "would make every working node count as broken");
+  all.push_back(std::move(condition));
+}
+
 void SettingsReader::read_server(reader::Value value, const std::string& path) {
   if (value.is(reader::Type::kNull)) return;
   if (!value.is(reader::Type::kMap)) return report(value, path, "expected a map");
@@ -610,6 +633,11 @@ void SettingsReader::read_server(reader::Value value, const std::string& path) {
       unknown(v, path, names);
     } else if (known == server_fields().end()) {
       read_server(v, field);
+    } else if (known->conditions != nullptr) {
+      std::size_t i = 0;
+      for (const reader::Value entry : entries(v, field))
+        read_node_condition(entry, numbered(field, i++),
+                            loaded_.settings.server.*known->conditions);
     } else if (known->list != nullptr) {
       for (const reader::Value entry : entries(v, field)) {
         std::string fault = known->set(loaded_.settings.server, entry.text());

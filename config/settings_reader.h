@@ -35,6 +35,7 @@ class SettingsReader : public ValueReader {
     Where where;
   };
 
+  void read_node_condition(reader::Value value, const std::string& path, NodeConditions& all);
   void read_server(reader::Value value, const std::string& path);
   void read_threads(reader::Value value, const std::string& path);
   void read_shards(reader::Value value, const std::string& path);

@@ -81,6 +81,7 @@ class Writer {
         for (const std::string& entry : server.*field.list) entries.push_back(in_quotes(entry));
         shown = "[" + joined(entries) + "]";
       }
+      if (field.conditions != nullptr) shown = "[" + value + "]";
       line(indent + field.path.substr(from) + ": " + shown, chosen);
       last = field.path;
     }

@@ -6,6 +6,9 @@ config:
     # Idle checks and placeholders make room for gangs.
     # The price: Tessera evicts pods of other schedulers if their priority is negative.
     evictPodsBelowPriority: 0
+    # A job restarts after a tray has died, if its pods have the annotation kueue.x-k8s.io/safe-to-forcefully-delete.
+    # The price: a node that is only cut off may still run such a pod beside its successor. Tessera may delete pods.
+    forceDeleteStuckPods: true
   profileRules:
   # Small jobs cannot starve a gang that needs a whole rack.
   # The price: reserved nodes are idle for a while, above all if jobs declare no time limit.

@@ -15,10 +15,11 @@ spec:
             annotations:   # A slice of 16 leaves two trays in each rack to replace lost ones.
               kueue.x-k8s.io/podset-slice-required-topology: nvidia.com/gpu.clique
               kueue.x-k8s.io/podset-slice-size: "16"
+              kueue.x-k8s.io/safe-to-forcefully-delete: "true"   # A pod on a dead node would block the restart.
           spec:
             schedulingGates: [{name: tessera.dev/gang}]
             restartPolicy: Never
-            tolerations:   # By default, a pod stays on a dead node for 300 seconds.
+            tolerations:   # By default, the eviction from a dead node begins after 300 seconds.
             - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
             - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
             containers:

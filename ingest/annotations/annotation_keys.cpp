@@ -30,7 +30,7 @@ const std::vector<std::string>& known_annotations() {
     for (const std::string_view key :
          {annotation::kIndexOffset, annotation::kElastic, annotation::kMinParallelism,
           annotation::kCompletionsEqual, annotation::kAdmissionGatedBy, annotation::kBalance,
-          annotation::kCheckpointInterval, annotation::kMaxPatience}) {
+          annotation::kCheckpointInterval, annotation::kMaxPatience, annotation::kSafeToForce}) {
       known.emplace_back(key);
     }
     for (const char* key :
@@ -137,6 +137,8 @@ void warn_misspelt(FieldReader& context, const ObjectHeader& header, reader::Val
     }
     if (const std::string_view meant = labels ? "" : meant_key_of_kind(key); !meant.empty())
       context.warning(header, v, member(path, key), unknown_key(meant));
+    if (!labels && key == annotation::kSafeToForce && v.text() != "true" && v.text() != "false")
+      context.warning(header, v, member(path, key), "has no effect unless its value is \"true\"");
     const bool ours =
         key.starts_with("tessera.dev/") || key.starts_with(kPrefix) || key.starts_with(kKaiPrefix);
     if (!ours || is_in(key, known) || is_in(key, kConnectorKeys)) continue;
@@ -168,7 +170,9 @@ void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header
                                 const std::string& template_path, bool has_several_roles) {
   const reader::Value annotations = metadata["annotations"];
   for (reader::Value v = annotations.first(); v; v = v.next()) {
-    if (!is_in(v.key(), kTopologyKeys) && v.key() != annotation::kBalance) continue;
+    const bool is_of_pods = is_in(v.key(), kTopologyKeys) || v.key() == annotation::kBalance ||
+                            v.key() == annotation::kSafeToForce;
+    if (!is_of_pods) continue;
     const bool is_required = v.key() == annotation::kRequired;
     const bool means_all_roles =
         has_several_roles && (is_required || v.key() == annotation::kPreferred);

@@ -35,6 +35,7 @@ inline constexpr std::string_view kAdmissionGatedBy = "kueue.x-k8s.io/admission-
 inline constexpr std::string_view kComponentIndex = "kueue.x-k8s.io/component-workload-index";
 inline constexpr std::string_view kBalance = "tessera.dev/balance";
 inline constexpr std::string_view kCheckpointInterval = "tessera.dev/checkpoint-interval";
+inline constexpr std::string_view kSafeToForce = "kueue.x-k8s.io/safe-to-forcefully-delete";
 inline constexpr std::string_view kMaxPatience = "tessera.dev/max-patience";
 /// The controllers copy these from a JobSet or LeaderWorkerSet to its pods.
 inline constexpr std::string_view kJobSetExclusive = "alpha.jobset.sigs.k8s.io/exclusive-topology";

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "server/kubernetes/acting/forced_deletions.h"
 #include "server/kubernetes/acting/gang_actors.h"
 #include "server/kubernetes/acting/manifest_warnings.h"
 #include "server/kubernetes/acting/pod_requests.h"
@@ -308,6 +309,8 @@ class Connector::State : public Mirror::Listener {
     mirror_.check_deleted_jobs();
     stand_ins_.sweep();
     if (phase_ == Phase::kLeading) use_store_.tick();
+    if (settings_.force_delete_stuck_pods && phase_ == Phase::kLeading && lease_.is_held())
+      force_stuck_pods(mirror_, *calls_, [this](Event event) { events_.add(std::move(event)); });
     if (seconds % kBetweenDiscoveries == 0) mirror_.refresh_constraints();
     if (phase_ == Phase::kLeading) send_warnings(seconds % kBetweenSweeps == 0);
     actor_->post_after(kSecond, [this, seconds] { tick(seconds + 1); });
@@ -384,7 +387,8 @@ class Connector::State : public Mirror::Listener {
   Feed feed_{{ports_.runtime, ports_.scheduler, actor_, std::bind_front(&State::report, this),
               std::bind_front(&ManifestWarnings::set, &manifest_warnings_)}};
   Mirror mirror_{{observes() ? "" : settings_.scheduler_name, settings_.reclaim_ignores_budgets,
-                  settings_.evict_below_priority, settings_.provisions && !observes()},
+                  settings_.evict_below_priority, settings_.provisions && !observes(),
+                  settings_.unhealthy_node_conditions},
                  ports_.runtime,
                  feed_,
                  *this};

@@ -35,6 +35,8 @@ class ConfigCheck {
       out_.warnings.push_back(field.path + " changes only with a restart");
       if (field.list != nullptr) {
         settings_.*field.list = running.*field.list;
+      } else if (field.conditions != nullptr) {
+        settings_.*field.conditions = running.*field.conditions;
       } else {
         field.set(settings_, now);
       }

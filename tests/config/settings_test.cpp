@@ -191,6 +191,18 @@ TEST(Settings, WaitForPodsReadyIsReadAsInKueue) {
   EXPECT_EQ(rule.backoff_max_seconds, 7);
 }
 
+TEST(Settings, UnhealthyNodeConditionsAreReadAndShown) {
+  const LoadedSettings loaded = parse(
+      "kubernetes:\n  unhealthyNodeConditions:\n  - {type: AcceleratedHardwareReady, status: "
+      "false}\n"
+      "  - {type: example.com/Xid, status: 'True'}\n");
+  ASSERT_TRUE(loaded.errors.empty()) << loaded.errors[0].text();
+  const NodeConditions expected{{"AcceleratedHardwareReady", "False"}, {"example.com/Xid", "True"}};
+  EXPECT_EQ(loaded.settings.server.unhealthy_node_conditions, expected);
+  const std::string shown = view(loaded.settings, {}).substr(std::string(kHead).size());
+  EXPECT_EQ(parse(shown).settings.server.unhealthy_node_conditions, expected) << shown;
+}
+
 TEST(Settings, TopologiesHaveAliasesAndDisplayLabels) {
   const LoadedSettings loaded = parse(
       "topologies:\n- name: nvl72\n  unlabelledNodes: UnconstrainedOnly\n  levels:\n"
@@ -240,6 +252,16 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
        "config.yaml:4:3: profiles[0]: profile \"x\" extends itself"},
       {"extends a circle", "profiles:\n- {name: x, extends: w}\n- {name: w, extends: w}\n",
        "config.yaml:5:3: profiles[1]: profile \"w\" extends itself"},
+      {"a condition without its status", "kubernetes:\n  unhealthyNodeConditions: [{type: Xid}]\n",
+       "config.yaml:4:29: kubernetes.unhealthyNodeConditions[0].status: is missing"},
+      {"a condition with another status",
+       "kubernetes:\n  unhealthyNodeConditions: [{type: Xid, status: Bad}]\n",
+       "config.yaml:4:49: kubernetes.unhealthyNodeConditions[0].status: is not the status of a "
+       "condition (right: True, False or Unknown)"},
+      {"a condition of all working nodes",
+       "kubernetes:\n  unhealthyNodeConditions: [{type: Ready, status: 'True'}]\n",
+       "config.yaml:4:29: kubernetes.unhealthyNodeConditions[0]: would make every working node "
+       "count as broken"},
       {"twice", "profiles:\n- name: x\n- name: x\n",
        "config.yaml:5:3: profiles[1].name: profile \"x\" is given twice"},
       {"built-in names are kept", "profiles:\n- name: default\n  messages: Kueue\n",

@@ -24,7 +24,7 @@ rules:
 {{- end }}
 - {apiGroups: [""], resources: [pods, pods/status], verbs: [patch]}
 - {apiGroups: [""], resources: [pods/binding, pods/eviction], verbs: [create]}
-{{- if eq (toString .Values.config.kubernetes.reclaimIgnoresBudgets) "true" }}
+{{- if has "true" (toStrings (list .Values.config.kubernetes.reclaimIgnoresBudgets .Values.config.kubernetes.forceDeleteStuckPods)) }}
 - {apiGroups: [""], resources: [pods], verbs: [delete]}
 {{- end }}
 {{- if eq (toString (dig "provisioning" "enabled" false .Values.config.kubernetes)) "true" }}

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ingest/annotations/annotation_keys.h"
 #include "model/delegation.h"
 #include "server/kubernetes/acting/gang_messages.h"
 #include "server/kubernetes/reading/admission_record.h"
@@ -80,6 +81,13 @@ void GangActor::set_gang(live::GangPtr gang) {
 
 void GangActor::note_pod(const Pod& pod) {
   supervisor_.note_pod(pod);
+  const bool asks_in_vain = pod.may_be_forced && !shared_.settings.force_delete_stuck_pods && gang_;
+  if (asks_in_vain && !std::exchange(has_warned_of_force_, true))
+    announce("ManifestWarning",
+             "the annotation " + std::string(ingest::annotation::kSafeToForce) +
+                 " has no effect, because kubernetes.forceDeleteStuckPods is off, so a pod on a "
+                 "dead node stays Terminating",
+             true);
   wake();
 }
 

@@ -202,6 +202,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
   if (resource.stored->is_pod()) {
     index_.remove_success(name);
     old_pods_.erase(name);
+    stuck_pods_.erase(name);
     yielding_.erase(name);
     expand_pod(name.key(), {});
     if (auto gone = pods_.extract(name.key())) {
@@ -294,6 +295,7 @@ void Mirror::put_pod(const Name& name, Value object, Prepared& prepared) {
     Pod& pod = *prepared.pod;
     pod.bound_since = runtime_.now();
     old_pods_.put(pod, object);
+    stuck_pods_.put(pod, object);
     count_neighbor(pod, 1);
     feed_pod(pod, object, prepared.copy);
     add(pod);
@@ -319,6 +321,7 @@ void Mirror::put_pod(const Name& name, Value object, Prepared& prepared) {
   if (pod.charge.provisional) pod.charge = trusted_charge(pod);
   const Pod old = std::exchange(kept, std::move(pod));
   old_pods_.put(kept, object);
+  stuck_pods_.put(kept, object);
   if (old.uid == kept.uid && old.gated && old.managed && !kept.managed && kept.workload.empty())
     listener_.on_ungated(kept);
   if (kept.rejected && !kept.gang.empty()) listener_.on_pod(kept);

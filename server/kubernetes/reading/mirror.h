@@ -26,6 +26,7 @@
 #include "server/kubernetes/reading/provisioning_catalog.h"
 #include "server/kubernetes/reading/queue_catalog.h"
 #include "server/kubernetes/reading/reflector.h"
+#include "server/kubernetes/reading/stuck_pods.h"
 #include "server/kubernetes/reading/trim.h"
 #include "server/kubernetes/reading/yielding_pods.h"
 
@@ -71,6 +72,7 @@ class Mirror : public ObjectSink {
     bool reclaim_ignores_budgets = false;
     std::optional<std::int64_t> evict_below_priority = {};
     bool provisions = false;
+    config::NodeConditions unhealthy_conditions = {};
     KueueState kueue = KueueState::kAbsent;
   };
   using Budget = DisruptionBudget;
@@ -84,7 +86,7 @@ class Mirror : public ObjectSink {
   /// An object of the configuration. It counts while the cluster has none of that name.
   void put_default(const live::Manifest& manifest);
   Prepared prepare(const Resource& resource, reader::Value object) const override {
-    return prepare_object(resource, object, options_.scheduler_name);
+    return prepare_object(resource, object, options_.scheduler_name, options_.unhealthy_conditions);
   }
   void when_ready(const std::function<void()>& ask) override {
     feed_.is_behind() ? feed_.after_pending(ask) : ask();
@@ -163,6 +165,7 @@ class Mirror : public ObjectSink {
   std::string old_pod_of(const Job& job) const {
     return old_pods_.awaited_by(job, nodes_, runtime_.wall_time());
   }
+  const StuckPods& stuck_pods() const { return stuck_pods_; }
   /// Returns Completions::in_turns of the job with that uid.
   bool runs_in_turns(const std::string& uid) const { return in_turns_.contains(uid); }
   /// It does not find those of foreign_pods().
@@ -220,6 +223,7 @@ class Mirror : public ObjectSink {
   Volumes volumes_;
   NodeRoom nodes_;
   OldPods old_pods_;
+  StuckPods stuck_pods_;
   KueueWorkloads workloads_{options_.scheduler_name, feed_,
                             [this](const Name& name) { listener_.on_workload(name); }};
   // By Name::key().

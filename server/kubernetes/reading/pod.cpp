@@ -45,6 +45,7 @@ void read_managed(Value object, Pod& pod) {
   pod.has_scale_down_hint = static_cast<bool>(annotations[kSafeToEvictAnnotation]);
   pod.native_group = object["spec"]["schedulingGroup"]["podGroupName"].text();
   if (object["spec"]["preemptionPolicy"].text() == "Never") pod.priority = INT64_MIN;
+  pod.may_be_forced = annotations[ingest::annotation::kSafeToForce].text() == "true";
   pod.can_succeed = object["spec"]["restartPolicy"].text() != "Always";
   for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
     if (owner["controller"].text() == "true") pod.controller = owner["uid"].text();

@@ -73,6 +73,7 @@ struct Pod {
   std::string controller;  // This is its uid.
   bool rejected = false;   // Its kubelet has failed it at admission.
   bool can_succeed = false;
+  bool may_be_forced = false;  // Its annotation allows a deletion by force.
   bool runs_in_turn = false;  // It got its slot while its Job had more completions than pods.
 
   // Of a managed pod that is not released.

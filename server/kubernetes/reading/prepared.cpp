@@ -15,6 +15,17 @@ bool is_bound_by_others(reader::Value pod, const std::string& scheduler_name) {
          kueue_workload_of(pod).empty() && ingest::kueue_pod_group(metadata).empty();
 }
 
+bool has_any_condition(reader::Value node, const config::NodeConditions& listed) {
+  for (auto each = node["status"]["conditions"].first(); each && !listed.empty();
+       each = each.next()) {
+    const auto is_same = [&](const config::NodeCondition& one) {
+      return each["type"].text() == one.type && each["status"].text() == one.status;
+    };
+    if (std::any_of(listed.begin(), listed.end(), is_same)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Name name_of(reader::Value object) {
@@ -33,14 +44,18 @@ ingest::ReadContext read_devices(const Resource& resource, reader::Value object)
 }
 
 Prepared prepare_object(const Resource& resource, reader::Value object,
-                        const std::string& scheduler_name) {
+                        const std::string& scheduler_name,
+                        const config::NodeConditions& unhealthy) {
   Prepared out;
   if (resource.is("", "Pod") && is_bound_by_others(object, scheduler_name)) {
     out.pod = std::make_unique<Pod>(pod_of(name_of(object), object, scheduler_name));
     out.copy = trimmed_pod(*out.pod, object, {});
   } else if (resource.is("", "Node")) {
     out.node = node_record_of(name_of(object).name, object);
-    out.copy.emplace(trimmed(resource, object, {})).kept_labels = out.node->labels;
+    const bool is_unhealthy = has_any_condition(object, unhealthy);
+    if (is_unhealthy) out.node->ready = false;
+    out.copy.emplace(trimmed(resource, object, {.is_unhealthy = is_unhealthy})).kept_labels =
+        out.node->labels;
   } else if (resource.is("resource.k8s.io", "ResourceSlice")) {
     out.slices = read_devices(resource, object).slices;
     out.copy = trimmed(resource, object, {});

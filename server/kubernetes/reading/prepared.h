@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 
+#include "config/server_settings.h"
 #include "ingest/objects/read_context.h"
 #include "server/kubernetes/reading/pod.h"
 #include "server/objects/object.h"
@@ -21,7 +22,7 @@ struct Prepared {
 
 Name name_of(reader::Value object);
 Prepared prepare_object(const Resource& resource, reader::Value object,
-                        const std::string& scheduler_name);
+                        const std::string& scheduler_name, const config::NodeConditions& unhealthy);
 /// Reads an object of the group resource.k8s.io.
 ingest::ReadContext read_devices(const Resource& resource, reader::Value object);
 

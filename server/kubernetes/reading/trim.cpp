@@ -172,7 +172,7 @@ live::Manifest with_metadata(const Resource& resource, Value object, const Trimm
   return out;
 }
 
-live::Manifest trimmed_node(const Resource& resource, Value object) {
+live::Manifest trimmed_node(const Resource& resource, Value object, bool is_unhealthy) {
   live::Manifest out = with_metadata(resource, object, {}, "topograph.run/");
   std::string spec, status;
   append_kept(
@@ -183,7 +183,8 @@ live::Manifest trimmed_node(const Resource& resource, Value object) {
   append_all(object["status"]["allocatable"], status);
   append_all(object["status"]["capacity"], status);
   status += R"(,"conditions":[{"status":")";
-  status += ingest::condition_is_true(object["status"], "Ready") ? "True" : "False";
+  status +=
+      !is_unhealthy && ingest::condition_is_true(object["status"], "Ready") ? "True" : "False";
   status += R"(","type":"Ready"}])";
   append_all(object["status"]["declaredFeatures"], status);
   append_map("status", status, out.body.status);
@@ -262,7 +263,7 @@ std::string pod_status(const Pod& pod, Value object) {
 }  // namespace
 
 live::Manifest trimmed(const Resource& resource, Value object, const Trimming& how) {
-  if (resource.is("", "Node")) return trimmed_node(resource, object);
+  if (resource.is("", "Node")) return trimmed_node(resource, object, how.is_unhealthy);
   live::Manifest out = with_metadata(resource, object, how);
   const bool whole = how.keeps_spec || resource.kind == "ResourceInterface";
   for (Value each = object.first(); each; each = each.next()) {

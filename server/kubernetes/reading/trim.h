@@ -30,6 +30,7 @@ struct Trimming {
   std::string_view cluster_queue = {}, flavors = {};  // These are annotations too.
   bool of_predecessor = false;  // Kueue's gates and the name of KAI's own PodGroup are left out.
   bool waiting_pods = false;    // also pods that are not managed may have to be placed
+  bool is_unhealthy = false;    // The copy of the node is then not ready.
 };
 
 live::Manifest trimmed(const Resource& resource, reader::Value object, const Trimming& how);

@@ -139,6 +139,19 @@ TEST(TopologyAnnotations, MisspeltKeyIsNamedWithTheNearest) {
   EXPECT_EQ(context.warnings[0].where.line, 12);
 }
 
+TEST(TopologyAnnotations, ConsentToForcedDeletionThatHasNoEffectGetsAWarning) {
+  const auto warnings = [](const std::string& on_pods, const std::string& on_job = "") {
+    return findings(read_objects(annotated_job(on_pods, on_job)).warnings);
+  };
+  const std::string key = "annotations[\"kueue.x-k8s.io/safe-to-forcefully-delete\"]";
+  EXPECT_EQ(warnings("safe-to-forcefully-delete: 'true'"), "");
+  EXPECT_EQ(warnings("safe-to-forcefully-delete: 'yes'"),
+            "spec.template.metadata." + key + ": has no effect unless its value is \"true\"\n");
+  EXPECT_EQ(warnings("pod-index-offset: 0", "kueue.x-k8s.io/safe-to-forcefully-delete: 'true'"),
+            "metadata." + key + ": has no effect here: it is read from the pod template " +
+                "(write it at spec.template.metadata." + key + ")\n");
+}
+
 TEST(TopologyAnnotations, OnTheJobItselfHaveNoEffectAndSayWhereTheyBelong) {
   const ReadObjects context = read_objects(
       annotated_job("pod-index-offset: 0", "kueue.x-k8s.io/podset-required-topology: rack"));
