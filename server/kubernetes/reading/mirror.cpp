@@ -319,6 +319,7 @@ void Mirror::put_pod(const Name& name, Value object, Prepared& prepared) {
     pod.charge = trusted_charge(pod);
   if (kept.uid == pod.uid) inherit(kept, pod);
   if (pod.charge.provisional) pod.charge = trusted_charge(pod);
+  pod.is_left_behind = is_left_behind(pod);
   const Pod old = std::exchange(kept, std::move(pod));
   old_pods_.put(kept, object);
   stuck_pods_.put(kept, object);
@@ -381,6 +382,21 @@ std::pair<bool, bool> Mirror::lateness(const Pod& pod) const {
   return {abandoned || late >= kCleanUp, abandoned};
 }
 
+/// If both the pod and its moved slot were charged, their queue would seem to borrow, and a reclaim
+/// could evict the gang that has just been repaired.
+bool Mirror::is_left_behind(const Pod& pod) const {
+  if (!pod.terminating || !pod.shape || pod.record.empty()) return false;
+  const GangRecord* gang = record({pod.name.namespace_name, pod.record});
+  const topology::NodeRecord* node = nodes_.find(pod.node);
+  if (gang == nullptr || gang->phase != RecordPhase::kAdmitted || node == nullptr) return false;
+  const topology::NodeFilter& filter = pod.shape->filter;
+  const topology::Toleration any_taint{{}, topology::TolerationOperator::kExists, {}, {}, {}};
+  return !topology::is_open_to(*node, filter, profile_.tolerated_cordons) ||
+         topology::test_node(*node, filter, {any_taint}).cause != topology::FilterCause::kNone ||
+         !std::all_of(node->taints.begin(), node->taints.end(),
+                      [&](const topology::Taint& each) { return queues_.tolerates(each, filter); });
+}
+
 void Mirror::set_stand_in(const Name& record, bool exists) {
   if (exists) stand_ins_.insert(record.key());
   if (!exists) stand_ins_.erase(record.key());
@@ -395,7 +411,9 @@ void Mirror::check_terminating() {
   for (const auto& [key, pod] : index_.terminating()) {
     if (!pod->overdue && !pod->workload.empty())
       workloads_with_pods.insert(Name{pod->name.namespace_name, pod->workload}.key());
-    if (pod->stale || lateness(*pod) == std::pair(pod->overdue, pod->abandoned)) continue;
+    const bool is_unchanged = lateness(*pod) == std::pair(pod->overdue, pod->abandoned) &&
+                              is_left_behind(*pod) == pod->is_left_behind;
+    if (pod->stale || is_unchanged) continue;
     pod->stale = true;
     listener_.on_stale(pod_resource(), pod->name);
   }
@@ -515,7 +533,8 @@ void Mirror::feed_pod(Pod& pod, Value object, std::optional<live::Manifest>& for
   how.scheduled = "true";
   how.keeps_owners =
       !has_unknown_controller(object) && is_made_by_its_owner(pod_resource(), object);
-  if (!pod.abandoned && !stand_ins_.contains(Name{pod.name.namespace_name, pod.record}.key()))
+  if (!pod.abandoned && !pod.is_left_behind &&
+      !stand_ins_.contains(Name{pod.name.namespace_name, pod.record}.key()))
     std::tie(how.cluster_queue, how.flavors) =
         std::tie(pod.charge.cluster_queue, pod.charge.flavors);
   if (pod.prepaid) how.cluster_queue = core::kPrepaidQueue;

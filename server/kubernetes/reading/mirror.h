@@ -182,6 +182,7 @@ class Mirror : public ObjectSink {
   static void inherit(const Pod& old, Pod& pod);
   Charge trusted_charge(const Pod& pod) const;
   std::pair<bool, bool> lateness(const Pod& pod) const;
+  bool is_left_behind(const Pod& pod) const;
   void count_neighbor(const Pod& pod, int sign);
   void note_volumes(const Pod& pod, bool runs);
   void note_success(const Pod& pod, reader::Value object);
