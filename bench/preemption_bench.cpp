@@ -64,7 +64,7 @@ void run_preemption(benchmark::State& state, const ContestSpec& spec) {
       fill(*contest, spec);
     }
     const auto preemptor = contest->gang(spec.pods, spec.displaces ? 0 : 1);
-    preemptor->status.lost_node = spec.displaces;
+    preemptor->status.in_repair = spec.displaces;
     if (spec.needs_rack) preemptor->gang.pod_sets[0].topology = {Symbol("rack"), {}, {}, {}};
     std::vector<core::Input> arrival{core::Submit{preemptor}};
     std::vector<std::shared_ptr<const core::CycleRecord>> records;

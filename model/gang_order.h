@@ -30,7 +30,7 @@ struct GangOrder {
     kRevise,     // The gang holds `admission` and `shed` from now on, or nothing if both are null.
     kCancel,     // The gang keeps the pods that it was to lose.
     kStarted,    // Its pods count as ready.
-    kRecovered,  // A pod runs again after the gang has lost a node.
+    kRecovered,  // Its repair ends, because it runs again or its pods have changed.
     kPassCheck,  // WorkloadState::passed_check becomes `check`.
   };
 
@@ -51,7 +51,7 @@ struct GangOrder {
   bool evicting = false, started = false, active = true;
   std::optional<AdmittedTerms> terms = {};
   std::optional<GangFacts> facts = {};  // Any order may carry them.
-  bool lost_node = false;               // kAdopt
+  bool in_repair = false;               // With kReport and kRevise, this begins a repair.
   std::optional<WorkloadCheck> check = {};
 };
 

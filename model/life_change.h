@@ -34,7 +34,7 @@ inline std::string eviction_name(EvictionReason reason) {
   return kNames.at(static_cast<std::size_t>(reason));
 }
 
-/// Returns true if such an eviction sets WorkloadState::lost_node.
+/// Returns true if such an eviction sets WorkloadState::in_repair.
 inline bool is_loss_of_node(EvictionReason reason, const Workload& gang, const RepairTerms& terms) {
   return reason == EvictionReason::kNodeFailures && !terms.without_failure && !gang.is_delegated;
 }

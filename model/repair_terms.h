@@ -24,8 +24,11 @@ struct RepairTerms {
   std::vector<std::pair<std::int64_t, std::int64_t>> independent = {};
   /// The gang restarts and none of its pods is left on a node, so its other slots may move too.
   bool moves_whole = false;
-  /// The gang lacks slots for another cause than a broken node, so it displaces nobody.
+  /// The gang lacks slots, but is not in repair, so it displaces nobody.
   bool without_failure = false;
+  /// Other pods of the gang run, but none is left in the slices or groups of these slots. They may
+  /// move together with the open ones. They are pairs like those of `independent`.
+  std::vector<std::pair<std::int64_t, std::int64_t>> stopped = {};
 
   friend bool operator==(const RepairTerms&, const RepairTerms&) = default;
 };

@@ -82,9 +82,9 @@ struct WorkloadState {
   std::optional<EvictionReason> eviction;   // the last one, until it is admitted again
   std::optional<PreemptedBy> preempted;     // if that was a preemption
   std::int64_t eviction_began = INT64_MIN;  // It counts only while `eviction` is set.
-  /// It was evicted because a node was broken, and has not run since. If it has the protected size,
-  /// it is recovering (docs/guide/long-jobs.md).
-  bool lost_node = false;
+  /// It has lost a node, and has not run whole since. It has no patience, and if it has the
+  /// protected size, it is recovering (docs/guide/node-failures.md).
+  bool in_repair = false;
   std::shared_ptr<const Promise> promise;
   /// What a preemptor has taken from `admission`. The gang holds it until these pods are gone.
   std::shared_ptr<const Admission> shed;

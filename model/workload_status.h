@@ -102,7 +102,7 @@ struct WorkloadStatus {
   RepairTerms repair;
   /// Pods of it have failed to start on these nodes, so it takes them only if no others fit.
   std::vector<std::string> suspect_nodes;
-  bool lost_node = false;      // WorkloadState describes this.
+  bool in_repair = false;      // WorkloadState describes this.
   bool spares_others = false;  // It preempts nobody, because it might then fail to start.
   /// It has waited since this time, if that is later than its creation.
   std::int64_t queued_since = INT64_MIN;

@@ -336,9 +336,13 @@ Waiting GangRouter::waiting_of(GangId id, const Gang& gang) const {
                   gang.live(),
                   dues_.of(*gang.workload, since == INT64_MIN ? time() : since),
                   queued == INT64_MIN ? time() : std::min(queued, time())};
-  const bool lost_node = id == kNoGang ? gang.workload->status.lost_node : gang.lost_node;
-  waiting.recovers = lost_node && !gang.live() &&
-                     gang.workload->has_protected_size(options_.profile.protected_gpus);
+  waiting.in_repair =
+      !gang.live() && (id == kNoGang ? gang.workload->status.in_repair : gang.in_repair);
+  waiting.recovers =
+      waiting.in_repair && gang.workload->has_protected_size(options_.profile.protected_gpus);
+  // All patience has ended for a gang that has waited since this time.
+  constexpr std::int64_t kLongAgo = INT64_MIN / 2;
+  if (waiting.in_repair) waiting.queued_since = kLongAgo;
   const bool had_reservation =
       id == kNoGang ? gang.workload->status.holds_reservation : holders_.contains(id);
   if (!options_.fair_use && !had_reservation) return waiting;

@@ -99,6 +99,7 @@ void Promises::add_due(const GangTable& gangs, std::vector<Window>& windows) {
     window.queue = gang.queue;
     window.promised = true;
     window.items.push_back({id, gang.workload, 0, {}, gang.evicted_at, gang.live()});
+    window.items.back().in_repair = gang.in_repair && !gang.live();
   }
   std::stable_sort(windows.begin() + first, windows.end(), [](const Window& a, const Window& b) {
     return plans_before(a.items[0].order(), b.items[0].order());

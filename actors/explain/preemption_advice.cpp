@@ -44,7 +44,7 @@ std::optional<Preemption> victims_for(const PlanContext& context, Preemptor& pre
 /// A Workload that is read from a file or a server shows the loss only in its conditions.
 bool has_lost_node(const Workload& workload) {
   const std::vector<WorkloadCondition>& all = workload.status.conditions;
-  return workload.status.lost_node || std::any_of(all.begin(), all.end(), [](const auto& each) {
+  return workload.status.in_repair || std::any_of(all.begin(), all.end(), [](const auto& each) {
            return each.type == "Evicted" && each.status == "True" &&
                   each.reason == eviction_name(EvictionReason::kNodeFailures);
          });

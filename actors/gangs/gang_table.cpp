@@ -50,7 +50,7 @@ LifeStep GangTable::submit(std::shared_ptr<const Workload> workload) {
   Entry& entry = *gangs_.try_emplace(last_id_).first;
   entry.second.requeues = workload->status.requeues;
   entry.second.active = workload->active;
-  entry.second.lost_node = workload->status.lost_node;
+  entry.second.in_repair = workload->status.in_repair;
   // An engine that was never told the time (`schedule`) cannot wait for a time.
   const std::int64_t not_before = now_ == INT64_MIN ? INT64_MIN : workload->status.requeue_at;
   entry.second.workload = std::move(workload);
@@ -122,7 +122,7 @@ LifeStep GangTable::step(const Update& input, Entry& entry) {
   gang.workload = input.workload;
   gang.active = input.workload->active;
   gang.requeues = input.workload->status.requeues;
-  gang.lost_node = input.workload->status.lost_node;
+  gang.in_repair = input.workload->status.in_repair;
   gang.evicted_at.reset();
   wait_again(entry, input.workload->status.requeue_at, out);
   return out;
@@ -157,7 +157,7 @@ LifeStep GangTable::step(const Resume&, Entry& entry) {
 void GangTable::suspend(Entry& entry, LifeStep& out) {
   Gang& gang = entry.second;
   out.changes.push_back({LifeChange::Kind::kSuspended, entry.first});
-  gang.active = gang.lost_node = false;
+  gang.active = gang.in_repair = false;
   gang.requeues = 0;
   if (gang.evictable()) {
     begin_eviction(entry, EvictionReason::kDeactivated, INT64_MIN, out);
@@ -285,7 +285,7 @@ void GangTable::begin_eviction(Entry& entry, EvictionReason reason, std::int64_t
   move_phase(gang.phase, GangPhase::kEvicting, *gang.workload);
   stop_growing(gang, out);
   gang.evicted_elsewhere = false;
-  gang.lost_node = is_loss_of_node(reason, *gang.workload, gang.workload->status.repair);
+  gang.in_repair = is_loss_of_node(reason, *gang.workload, gang.workload->status.repair);
   gang.not_before = requeue_at;
   set_deadline(entry, INT64_MAX);
   out.begins_eviction = true;

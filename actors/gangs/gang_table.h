@@ -45,8 +45,8 @@ struct Gang {
   std::int64_t requeues = 0;                   // times that its pods were not ready in time
   std::int64_t eviction_began = INT64_MIN;     // Its last admission began to end at this time.
   bool evicted_elsewhere = false;              // it came as Evicting, and no record has said so yet
-  /// Its last eviction was for a broken node. This counts only while it holds nothing.
-  bool lost_node = false;
+  /// It has not run since a node broke. This counts only while it holds nothing.
+  bool in_repair = false;
 
   bool live() const { return holds(phase); }
   /// True if a request to evict it would begin an eviction.

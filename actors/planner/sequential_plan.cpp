@@ -15,6 +15,7 @@
 #include "actors/planner/policies/patience.h"
 #include "actors/planner/policies/promised.h"
 #include "actors/planner/repair/repair_plan.h"
+#include "actors/queues/admission_checks.h"
 
 namespace tessera::core {
 namespace {
@@ -268,39 +269,56 @@ class SequentialPlan {
     return attempt;
   }
 
+  /// A gang in repair orders nodes only if it can get no existing ones, even once its pods exist.
+  /// Returns the queue that it uses instead of its own.
+  std::optional<PlanQueue> nodes_for_repair(const WindowItem& item, const Workload& workload,
+                                            const PlanQueue& queue) {
+    std::optional<PlanQueue> existing =
+        item.in_repair ? with_existing_nodes(queue, context_->definitions->flavors) : std::nullopt;
+    if (!existing) return std::nullopt;
+    Workload with_pods = workload;
+    with_pods.status.spares_others = false;
+    const bool can_get_nodes =
+        context_->planner->evaluate(with_pods, *existing, books(), context_->rule()).placed ||
+        victims_by_any_right(item, with_pods, *existing).has_value();
+    return can_get_nodes ? existing : std::nullopt;
+  }
+
   bool evaluate(std::size_t window, std::size_t at) {
     Standing& standing = standing_[window];
     const WindowItem& item = (*windows_)[window].items[at];
     const std::int64_t start = context_->clock();
     const AsPlanned planned(*item.workload, *standing.queue, *context_);
+    const std::optional<PlanQueue> existing = nodes_for_repair(item, *planned, *standing.queue);
+    const PlanQueue& queue = existing ? *existing : *standing.queue;
     std::optional<YieldedNodes> yielded;
-    Attempt attempt = place(item, *planned, *standing.queue, yielded);
+    Attempt attempt = place(item, *planned, queue, yielded);
     ends_ = attempt.placed && only_refuses_;
     if (ends_) return false;
     if (attempt.placed && is_held_back(window, at, *planned, attempt)) return false;
     const std::int64_t nanoseconds = context_->clock() - start;
     RefusedWorkload told;
     if (attempt.placed)
-      told.detail = preemptor_.guarantees().fault(*planned, *standing.queue, attempt.pod_sets);
+      told.detail = preemptor_.guarantees().fault(*planned, queue, attempt.pod_sets);
     if (attempt.placed && told.detail.empty()) {
       builder_.admit(window, at, std::move(attempt.pod_sets), 0, nanoseconds);
       return true;
     }
-    const bool preempts = !attempt.placed && !attempt.invalid() && may_evict(item, *standing.queue);
+    const bool preempts = !attempt.placed && !attempt.invalid() && may_evict(item, queue);
     std::shared_ptr<const Patience> patience;
-    if (preempts) told.preemption = preempt(item, *planned, *standing.queue, patience);
+    if (preempts) told.preemption = preempt(item, *planned, queue, patience);
     if (preempts && !told.preemption && !patience)
-      told.detail = preemptor_.obstacle(*planned, *standing.queue);
+      told.detail = preemptor_.obstacle(*planned, queue);
     // The obstacle may be a gang of this plan, which the next one can withdraw.
     if (preempts && !told.detail.empty() && builder_.can_withdraw()) ends_ = true;
     if (ends_) return false;
     Refused refused{item.gang, builder_.placed(),
-                    hope_of(*item.workload, *standing.queue, attempt, *context_)};
+                    hope_of(*item.workload, queue, attempt, *context_)};
     if (preempts || attempt.placed)
       refused.hope = {true, refused.hope.placements, hope_of_growth(*context_).flavors};
     refused.hope.lacked_quota = attempt.placed || lacks_unused_quota(attempt);
     refused.hope.is_provisional = preempts && preemptor_.spares_for_now();
-    refused.hope.displaces = preempts && may_displace(item, *standing.queue);
+    refused.hope.displaces = preempts && may_displace(item, queue);
     told.reason = told.preemption  ? Reason::kPreempting
                   : attempt.placed ? Reason::kQuota
                                    : Reason::kNone;
@@ -395,16 +413,22 @@ class SequentialPlan {
     return found;
   }
 
-  /// A gang is not evicted by the plan that admits it, so that plan ends first. If the gang has
-  /// victims but still waits for room, this sets `patience`.
-  std::shared_ptr<const Preemption> preempt(const WindowItem& item, const Workload& workload,
-                                            const PlanQueue& queue,
-                                            std::shared_ptr<const Patience>& patience) {
+  std::optional<Preemption> victims_by_any_right(const WindowItem& item, const Workload& workload,
+                                                 const PlanQueue& queue) {
     preemptor_.search_for(item.gang);
     const auto search = [&] { return find_victims(item, workload, queue); };
     std::optional<Preemption> found = search();
     if (!found && may_displace(item, queue))
       found = preemptor_.displacing(context_->options->profile.protected_gpus, search);
+    return found;
+  }
+
+  /// A gang is not evicted by the plan that admits it, so that plan ends first. If the gang has
+  /// victims but still waits for room, this sets `patience`.
+  std::shared_ptr<const Preemption> preempt(const WindowItem& item, const Workload& workload,
+                                            const PlanQueue& queue,
+                                            std::shared_ptr<const Patience>& patience) {
+    std::optional<Preemption> found = victims_by_any_right(item, workload, queue);
     if (!found) return nullptr;
     ends_ = only_refuses_ || builder_.must_end_before(queue, found->victims);
     patience = open_patience(*context_, item, *found);

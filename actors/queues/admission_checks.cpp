@@ -44,6 +44,26 @@ std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& 
   return open;
 }
 
+std::optional<PlanQueue> with_existing_nodes(const PlanQueue& queue,
+                                             std::span<const Flavor> flavors) {
+  if (queue.provisioning.empty()) return std::nullopt;
+  const auto must_be_ordered = [&](FlavorId flavor) {
+    return std::any_of(
+        queue.provisioning.begin(), queue.provisioning.end(), [&](const auto& check) {
+          const std::vector<std::string>& names = queue.checks.at(check);
+          return names.empty() ||
+                 std::count(names.begin(), names.end(), flavors[index(flavor)].record.name) > 0;
+        });
+  };
+  PlanQueue existing = queue;
+  std::size_t removed = 0;
+  for (PlanGroup& group : existing.groups) {
+    removed += std::erase_if(group.flavors, must_be_ordered);
+    if (group.flavors.empty()) return std::nullopt;
+  }
+  return removed == 0 ? std::nullopt : std::optional(std::move(existing));
+}
+
 Decision unplanned(const Directory::Entry& entry) {
   Decision decision;
   if (entry.queue) decision.cluster_queue = entry.queue->name;

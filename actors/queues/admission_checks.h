@@ -21,6 +21,11 @@ std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& 
 std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& queue,
                                      const std::function<bool(const std::string&)>& uses);
 
+/// Returns the queue without the flavors whose nodes must be ordered. Returns nothing if it has no
+/// such flavor, or no other one for some resource.
+std::optional<PlanQueue> with_existing_nodes(const PlanQueue& queue,
+                                             std::span<const Flavor> flavors);
+
 /// The decision on a workload that stands in no queue. Does not name the workload.
 Decision unplanned(const Directory::Entry& entry);
 

@@ -95,7 +95,8 @@ Window QueueState::step(const QueueStep& step) {
 std::string QueueState::shape_text(const Waiting& waiting) const {
   // No other shape begins like this: they begin with a priority or with the length of a name.
   if (waiting.grows) return "grows " + core::text(waiting.gang);
-  if (waiting.recovers) return "recovers " + core::text(waiting.gang);
+  const bool shuns_new_nodes = waiting.in_repair && !queue_->provisioning.empty() && !in_rounds();
+  if (waiting.recovers || shuns_new_nodes) return "recovers " + core::text(waiting.gang);
   const Workload& workload = *waiting.workload;
   // The first row of a shape is to be the first that is due.
   if (waiting.due != INT64_MIN)
@@ -223,7 +224,7 @@ QueueState::Row& QueueState::begin_to_grow(Row& row) {
   Waiting waiting = row.waiting;
   waiting.not_before = INT64_MIN;
   waiting.grows = true;
-  waiting.is_holder = waiting.recovers = false;
+  waiting.is_holder = waiting.recovers = waiting.in_repair = false;
   remove(waiting.gang);
   submit(waiting, INT64_MIN);
   return rows_.at(waiting.gang);

@@ -48,6 +48,7 @@ struct Waiting {
   bool competes = false;   // Past use decides when it has its turn.
   bool is_holder = false;  // It has a reservation that a fair order must not take from it.
   bool recovers = false;   // QueueOrder describes this.
+  bool in_repair = false;  // WorkloadState describes this.
 
   QueueOrder order() const {
     return {evicted_at.value_or(workload->created), workload.get(), grows, due, recovers};
@@ -108,7 +109,7 @@ struct WindowItem {
   std::int64_t queued_since = 0;                // as of Waiting
   std::uint32_t lane = 0;                       // as of Waiting
   bool competes = false, is_holder = false;     // as of Waiting
-  bool recovers = false;                        // as of Waiting
+  bool recovers = false, in_repair = false;     // as of Waiting
   bool hides_more = false;  // Its lane has further active gangs, which the window does not show.
 
   bool may_reserve(std::int64_t now) const { return competes || due <= now; }
@@ -130,7 +131,8 @@ inline WindowItem item_of(const Waiting& gang) {
           gang.lane,
           gang.competes,
           gang.is_holder,
-          gang.recovers};
+          gang.recovers,
+          gang.in_repair};
 }
 
 /// A refused gang that may become the holder of a reservation.

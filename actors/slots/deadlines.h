@@ -8,7 +8,9 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "config/profile.h"
@@ -16,20 +18,23 @@
 
 namespace tessera::core {
 
-enum class Wait : std::uint8_t { kPods, kBinding, kSlots, kStop, kRestart };
-/// The Gang records the last wait together with the other times of restarts.
+enum class Wait : std::uint8_t { kPods, kBinding, kSlots, kStop, kRestart, kBackoff };
+/// The Gang records the last two waits together with the other times of restarts.
 inline constexpr std::array<std::string_view, 4> kWaitNames = {"pods", "binding", "slots", "stop"};
 
 /// What the deadlines of one admission depend on. The Gang records it, so a failover restarts none.
 struct GangProgress {
-  std::array<std::int64_t, kWaitNames.size() + 1> waits{};  // Each is when that wait began, or 0.
+  std::array<std::int64_t, kWaitNames.size() + 2> waits{};  // Each is when that wait began, or 0.
   /// The number of slots with which the gang was admitted or last ran. Later slots never cause its
   /// eviction.
   std::int64_t size = 0;
   std::int64_t former_size = 0;  // A flat gang that has shrunk had this many slots before.
-  /// Earlier restarts have taken this long. It is forgotten if the gang then runs whole for
-  /// WaitLimits::restart_time, counted from `whole_since`.
-  std::int64_t restart_time = 0, whole_since = 0;
+  /// Earlier restarts, and earlier backoffs of its controller, have taken this long. Both are
+  /// forgotten if the gang then runs whole for WaitLimits::restart_time, counted from
+  /// `whole_since`.
+  std::int64_t restart_time = 0, backoff_time = 0, whole_since = 0;
+  /// By pod set, this is the hash of the node selectors with which all its pods last ran.
+  std::map<std::string, std::uint32_t> selectors = {};
   bool ran = false;           // All pods that had a slot were bound at the same time.
   bool is_reclaimed = false;  // Its pods are being stopped to return borrowed quota.
 
@@ -55,9 +60,9 @@ struct GangCondition {
   bool may_run = false;  // The node of a pod was deleted, but may register again.
   /// It has run, none of its pods does now, and it keeps the rights of repair.
   bool restarts = false;
-  bool has_terminating_pods = false;
-  bool may_be_scaled_away = false;  // It is a PodGroup, whose pods alone show that it is wanted.
-  bool lacks_pods = false;          // Too few pods exist for it to start.
+  bool has_terminating_pods = false;  // It may move as a whole once they are gone.
+  bool may_be_scaled_away = false;    // It is a PodGroup, whose pods alone show that it is wanted.
+  bool lacks_pods = false;            // Too few pods exist for it to start.
   bool lacks_ranks = false;     // It is a Job that runs below its minimum, because pods are gone.
   bool has_idle_slots = false;  // It runs, and can do without the slots whose pods do not appear.
   bool lacks_slots = false;  // It is below its minimum, because slots are missing, open or held up.
@@ -77,6 +82,13 @@ struct GangCondition {
   bool has_unbound = false;  // It has released pods that a controller would create again.
   bool unbound_on_broken_node = false;
   bool can_suspend = false, recall_fails_job = false, has_added_pods = false;
+
+  bool in_repair = false;
+  bool has_stuck_pod = false;  // It stays Terminating on a node that is not ready.
+  /// Its controller may wait this long after a failure before it creates the missing pods.
+  std::int64_t backoff = 0;
+  bool awaits_controller = false;  // Pods are missing that the controller creates again.
+  bool has_failed_again = false;   // A further pod is gone, so the controller's wait begins anew.
 };
 
 /// The state of a gang that is being evicted, or loses some pods.

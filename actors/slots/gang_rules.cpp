@@ -67,13 +67,22 @@ bool is_degraded(const GangView& view, const Slot& slot, const topology::NodeRec
   const bool rejects_pods =
       std::count(suspects.begin(), suspects.end(), node.name.view()) > 0 ||
       std::count(view.rejecting_hosts.begin(), view.rejecting_hosts.end(), slot.host) > 0;
-  const bool has_shrunk = exceeds(topology::without_locks(slot.charged->request), node.allocatable);
-  return !is_healthy(node) || rejects_pods || has_shrunk;
+  return !is_healthy(node) || rejects_pods || has_shrunk(slot, node) ||
+         !has_labels_of_flavor(view, slot, node);
 }
 
 /// A slot without a charge is that of a rank that had finished.
 bool has_larger_pod(const Slot& slot) {
   return !slot.charged->request.empty() && exceeds(slot.wanted->request, slot.charged->request);
+}
+
+/// Returns true if the gang is below its minimum without its open slots.
+bool lacks_open_slots(const GangView& view, std::span<const Slot> slots) {
+  const auto is_open = [](const Slot& slot) { return slot.wanted != nullptr; };
+  if (std::none_of(slots.begin(), slots.end(), is_open)) return false;
+  std::vector<std::int64_t> sound = view.left_out;
+  for (const Slot& slot : slots) sound[slot.pod_set] += is_open(slot) ? 0 : 1;
+  return !meets_minimum(view.workload->gang, *view.facts, sound);
 }
 
 }  // namespace
@@ -122,18 +131,36 @@ bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
   return met[0];
 }
 
+bool has_labels_of_flavor(const GangView& view, const Slot& slot,
+                          const topology::NodeRecord& node) {
+  const auto& labels = view.flavors[slot.pod_set].node_selector;
+  return std::all_of(labels.begin(), labels.end(), [&](const auto& label) {
+    return node.labels.find(label.first).value_or(Symbol()).view() == label.second.view();
+  });
+}
+
+bool has_shrunk(const Slot& slot, const topology::NodeRecord& node) {
+  return exceeds(topology::without_locks(slot.charged->request), node.allocatable);
+}
+
 OpenCause why_open(const GangView& view, const Slot& open_slot) {
   const topology::NodeRecord* node = view.node_of(open_slot.host);
   if (node == nullptr || node->unschedulable || drain_taint(*node) != nullptr)
     return OpenCause::kGoneNode;
-  if (!node->ready || has_foreign_taint(view, open_slot, *node)) return OpenCause::kBrokenNode;
+  if (!node->ready) return OpenCause::kBrokenNode;
+  // The slot of a rank that had finished has no charge, and names the host of another one.
+  if (open_slot.charged->request.empty() && !open_slot.wanted->request.empty())
+    return OpenCause::kNoRoom;
+  if (has_foreign_taint(view, open_slot, *node)) return OpenCause::kBrokenNode;
   if (is_degraded(view, open_slot, *node)) return OpenCause::kDegradedNode;
-  const topology::FilterVerdict verdict = topology::test_node(
-      *node, open_slot.wanted->filter, view.flavors[open_slot.pod_set].tolerations);
-  const bool wants_other_nodes =
-      !open_slot.charged->request.empty() && verdict.cause != topology::FilterCause::kNone;
-  return wants_other_nodes || has_larger_pod(open_slot) ? OpenCause::kChangedPod
-                                                        : OpenCause::kNoRoom;
+  if (has_larger_pod(open_slot)) return OpenCause::kChangedPod;
+  const std::size_t p = open_slot.pod_set;
+  const topology::FilterCause cause =
+      topology::test_node(*node, open_slot.wanted->filter, view.flavors[p].tolerations).cause;
+  if (cause == topology::FilterCause::kNone || open_slot.charged->request.empty())
+    return OpenCause::kNoRoom;
+  const bool has_lost_label = cause != topology::FilterCause::kTaint && view.has_same_selectors(p);
+  return has_lost_label ? OpenCause::kDegradedNode : OpenCause::kChangedPod;
 }
 
 bool has_changed_pod(const GangView& view, const Slot& slot) {
@@ -179,6 +206,41 @@ std::vector<SlotAnchor> anchors_of(const solver::Gang& gang, std::span<const Slo
     }
   }
   return anchors;
+}
+
+std::vector<SliceRestart> restarting_slices(const GangView& view, const SlotMatching& matching) {
+  const std::vector<Slot>& slots = matching.slots;
+  const auto runs = [&](std::size_t pod) {
+    return pod != kNoPosition && view.pods[pod].state != ObservedPod::State::kWaiting;
+  };
+  if (!view.restarts_slices || !lacks_open_slots(view, slots) ||
+      std::none_of(matching.pod_of.begin(), matching.pod_of.end(), runs))
+    return {};
+  struct Slice {
+    std::vector<std::size_t> slots;
+    bool is_open = false, runs = false, is_pinned = false;
+  };
+  const std::vector<std::vector<SharedDomain>> rules = shared_domains(view.workload->gang);
+  std::map<std::tuple<std::string_view, std::string_view, std::int64_t>, Slice> slices;
+  for (std::size_t s = 0; s < slots.size(); ++s) {
+    const std::size_t pod = matching.pod_of[s];
+    for (const SharedDomain& rule : rules[slots[s].pod_set]) {
+      Slice& slice = slices[{rule.level.view(), rule.owner, slots[s].rank / rule.size}];
+      slice.slots.push_back(s);
+      slice.is_open = slice.is_open || slots[s].wanted;
+      slice.runs = slice.runs || runs(pod);
+      slice.is_pinned = slice.is_pinned || matching.vacating[s] ||
+                        (pod != kNoPosition && view.pods[pod].has_own_nodes);
+    }
+  }
+  std::vector<SliceRestart> states(slots.size());
+  for (const auto& [key, slice] : slices) {
+    if (!slice.is_open || slice.runs) continue;
+    for (const std::size_t s : slice.slots)
+      states[s] =
+          std::max(states[s], slice.is_pinned ? SliceRestart::kPinned : SliceRestart::kMovable);
+  }
+  return states;
 }
 
 std::map<std::size_t, NodeLabels> disputed_domains(const GangView& view,

@@ -25,16 +25,23 @@ bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
 
 /// Why a slot is open. If several causes hold, the last of them counts.
 enum class OpenCause : std::uint8_t {
-  kNoRoom,        // Its pod could use the node, but not the room there.
-  kChangedPod,    // Its pod asks for more than the slot has, or for other nodes.
-  kDegradedNode,  // The node is ready, but has lost resources, is under pressure, or rejects pods.
-  kBrokenNode,    // The node is not ready, or is tainted.
-  kGoneNode,      // The node is deleted, cordoned or drained, so it is not expected back.
+  kNoRoom,      // Its pod could use the node, but not the room there.
+  kChangedPod,  // Its pod asks for more than the slot has, or for other nodes.
+  /// The node is ready, but has lost resources, a label or a driver, is under pressure, or rejects
+  /// pods.
+  kDegradedNode,
+  kBrokenNode,  // The node is not ready, or is tainted.
+  kGoneNode,    // The node is deleted, cordoned or drained, so it is not expected back.
 };
-/// A taint breaks a node only if neither the pod nor its template tolerates it.
+/// A taint breaks a node only if neither the pod nor its template tolerates it. If the selectors of
+/// the pod refuse the node, it is the node that has changed unless they have.
 OpenCause why_open(const GangView& view, const Slot& open_slot);
 /// Returns true if the slot is open and its pod has changed. A larger pod counts on any node.
 bool has_changed_pod(const GangView& view, const Slot& slot);
+
+bool has_labels_of_flavor(const GangView& view, const Slot& slot, const topology::NodeRecord& node);
+/// Returns true if the node has less than the slot was charged.
+bool has_shrunk(const Slot& slot, const topology::NodeRecord& node);
 
 /// Fills in what the table of deadlines asks about the nodes of the open slots.
 void note_lost_nodes(const GangView& view, std::span<const Slot> slots, GangCondition& condition);
@@ -58,6 +65,16 @@ struct SlotAnchor {
 };
 /// The result has an entry for each slot.
 std::vector<SlotAnchor> anchors_of(const solver::Gang& gang, std::span<const Slot> slots);
+
+/// A slice or group restarts if it has an open slot and no running pod, while other pods of the
+/// gang run and the gang is below its minimum.
+enum class SliceRestart : std::uint8_t {
+  kNone,
+  kPinned,  // An old pod still terminates, or a new one needs certain nodes.
+  kMovable,
+};
+/// The result has an entry for each slot, or is empty if no slice restarts.
+std::vector<SliceRestart> restarting_slices(const GangView& view, const SlotMatching& matching);
 
 using NodeLabels = decltype(topology::NodeFilter::node_selector);
 

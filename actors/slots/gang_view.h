@@ -40,6 +40,8 @@ struct GangView {
   std::vector<Symbol> rejecting_hosts = {};
   /// By pod set, this many finished ranks run again after a restart. It may be empty.
   std::vector<std::int64_t> restarted_ranks = {};
+  /// These pod sets have run, and their pods still select the nodes that they did then.
+  std::vector<bool> same_selectors = {};
   NodeOfHost node_of = {};
   /// Takes the room for the pod at that position, unless the answer is kNever.
   std::function<NodeSpace(std::size_t pod, Symbol host)> take_room = {};
@@ -47,10 +49,15 @@ struct GangView {
   bool takes_turns = true;        // A pod may use the slot of another rank.
   bool began = false;             // A pod has been released.
   bool sheds = false;             // Its pods without a slot are being stopped.
+  bool has_run = false;           // This is GangProgress::ran.
+  bool restarts_slices = false;   // A slice without a running pod starts only as a whole.
 
   /// The rank of a member of a PodGroup is only its position among the pods that exist.
   bool has_fixed_ranks() const { return !workload->is_made_of_pods(); }
 
+  bool has_same_selectors(std::size_t pod_set) const {
+    return pod_set < same_selectors.size() && same_selectors[pod_set];
+  }
   /// Returns the number of slots that the pod set can still use.
   std::int64_t wanted(std::size_t pod_set) const {
     const solver::PodSet& own = workload->gang.pod_sets[pod_set];

@@ -32,7 +32,8 @@ class SlotReviewer {
         match_(match_slots(view)),
         slots_(match_.slots),
         freed_(slots_.size()),
-        disputed_(disputed_domains(view, match_)) {
+        disputed_(disputed_domains(view, match_)),
+        restarts_(restarting_slices(view, match_)) {
     out_.changed = match_.changed;
     out_.seated = out_.sound = view.left_out;
     for (std::size_t i = 0; i < view.pods.size(); ++i) {
@@ -41,6 +42,9 @@ class SlotReviewer {
                                                             : PodStep::kNone);
       if (match_.slot_of[i] != kNoPosition && !pod.shape->filter.tolerations.empty())
         tolerations_[slots_[match_.slot_of[i]].pod_set] = &pod.shape->filter.tolerations;
+      const bool shows_selectors = pod.state == State::kWaiting && !pod.has_own_nodes &&
+                                   view.has_same_selectors(pod.pod_set);
+      if (shows_selectors) returned_[pod.pod_set] = &pod.shape->filter;
     }
   }
 
@@ -98,13 +102,13 @@ class SlotReviewer {
     const topology::NodeRecord* node = view_.node_of(slots_[s].host);
     const topology::NodeFilter& flavor = view_.flavors[slots_[s].pod_set];
     return node != nullptr && topology::is_open_to(*node, own, view_.tolerated_cordons) &&
-           std::all_of(flavor.node_selector.begin(), flavor.node_selector.end(),
-                       [&](const auto& label) {
-                         return node->labels.find(label.first).value_or(Symbol()).view() ==
-                                label.second.view();
-                       }) &&
+           has_labels_of_flavor(view_, slots_[s], *node) &&
            topology::test_node(*node, filter_for(s, own), flavor.tolerations).cause ==
                topology::FilterCause::kNone;
+  }
+
+  SliceRestart restart_of(std::size_t s) const {
+    return restarts_.empty() ? SliceRestart::kNone : restarts_[s];
   }
 
   bool was_rejected(std::size_t s) const {
@@ -141,6 +145,7 @@ class SlotReviewer {
     if (stays && match_.vacating[s]) return PodStep::kAwaitPredecessor;
     const bool is_paid = !exceeds(pod.shape->request, slot.charged->request) &&
                          !exceeds(pod.shape->quota, slot.charged->quota);
+    if (stays && is_paid && restart_of(s) != SliceRestart::kNone) return PodStep::kAwaitSlice;
     const NodeSpace room = stays && is_paid ? view_.take_room(i, slot.host) : NodeSpace::kNever;
     if (room != NodeSpace::kNever) {
       charge(slot, *pod.shape);
@@ -177,7 +182,17 @@ class SlotReviewer {
     }
   }
 
+  /// The first pod that returns shows which nodes the others will refuse. They must not find their
+  /// slice already started around such a node.
+  bool has_become_unfit(std::size_t s) const {
+    const auto filter = returned_.find(slots_[s].pod_set);
+    return is_broken(s) || (filter != returned_.end() && !can_use(s, *filter->second)) ||
+           (view_.has_run && has_shrunk(slots_[s], *view_.node_of(slots_[s].host)));
+  }
+
   PodShape forecast(const Slot& slot) const {
+    if (const auto filter = returned_.find(slot.pod_set); filter != returned_.end())
+      return {slot.charged->request, slot.charged->quota, *filter->second};
     PodShape shape{slot.charged->request, slot.charged->quota,
                    view_.workload->gang.pod_sets[slot.pod_set].filter};
     if (const auto seen = tolerations_.find(slot.pod_set); seen != tolerations_.end())
@@ -192,7 +207,7 @@ class SlotReviewer {
     const bool has_seen_pod = slots_[s].wanted && !has_unknown_filter(*slots_[s].wanted);
     if (has_seen_pod && expected_.contains(slots_[s].pod_set)) return;
     if (slots_[s].wanted || in_the_way_.contains(slots_[s].pod_set) || was_rejected(s) ||
-        is_broken(s))
+        has_become_unfit(s))
       open(s, forecast(slots_[s]));
   }
 
@@ -251,9 +266,12 @@ class SlotReviewer {
       out_.needs_whole_view = out_.needs_whole_view || slots_[s].wanted;
       if (pod != kNoPosition && out_.steps[pod] == PodStep::kAwaitHost)
         out_.awaited_by_pods.emplace_back(slots_[s].pod_set, slots_[s].rank);
+      if (!slots_[s].wanted && restart_of(s) == SliceRestart::kMovable)
+        out_.stopped.emplace_back(slots_[s].pod_set, slots_[s].rank);
       out_.slots.push_back(std::move(slots_[s]));
     }
     std::sort(out_.awaited_by_pods.begin(), out_.awaited_by_pods.end());
+    std::sort(out_.stopped.begin(), out_.stopped.end());
     out_.slot_of = std::move(match_.slot_of);
     return std::move(out_);
   }
@@ -263,8 +281,11 @@ class SlotReviewer {
   std::vector<Slot>& slots_;
   std::vector<bool> freed_;
   const std::map<std::size_t, NodeLabels> disputed_;
+  const std::vector<SliceRestart> restarts_;
   std::map<std::size_t, const std::vector<topology::Toleration>*> tolerations_;  // by pod set
   std::map<std::size_t, std::vector<topology::Toleration>> expected_;  // for those without a pod
+  /// By pod set, this is the filter of a waiting pod that selects the same nodes as before.
+  std::map<std::size_t, const topology::NodeFilter*> returned_;
   /// The empty slots of these pod sets may hold the only node, or the wrong domain, for a pod.
   std::set<std::size_t> in_the_way_;
   SlotReview out_;

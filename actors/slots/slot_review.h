@@ -18,7 +18,8 @@ enum class PodStep : std::uint8_t {
   kStop,       // The gang has lost its slot.
   kAwaitRoom,  // Terminating pods of others use its node.
   kAwaitPredecessor,
-  kAwaitHost,  // Its slot is open.
+  kAwaitHost,   // Its slot is open.
+  kAwaitSlice,  // Its slice restarts, and another slot of that is open.
   kAwaitSlot,
 };
 
@@ -37,6 +38,8 @@ struct SlotReview {
   std::vector<std::int64_t> seated, sound;
   /// These are the pod sets and ranks of the open slots whose pod could start, in ascending order.
   std::vector<std::pair<std::int64_t, std::int64_t>> awaited_by_pods;
+  /// This is RepairTerms::stopped.
+  std::vector<std::pair<std::int64_t, std::int64_t>> stopped;
 };
 
 /// The planner has already tried to move each slot that is open in the view.

@@ -46,7 +46,7 @@ RecordedGang recorded_gang(const api::Json& gang) {
   const auto text = [&](const char* path) { return api::text_at(gang, path); };
   const std::string phase = text("status.phase");
   RecordedGang out{{}, text("metadata.namespace"), text("metadata.name"), text("status.queue")};
-  out.lost_node = api::at(gang, "status.lostNode") == true;
+  out.in_repair = api::at(gang, "status.lostNode") == true;
   output::WaitRecord& record = out.record;
   std::string workload = record.origin = origin_of_gang(gang);
   std::replace(workload.begin(), workload.end(), '/', '-');

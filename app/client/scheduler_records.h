@@ -17,7 +17,7 @@ namespace tessera::app {
 struct RecordedGang {
   output::WaitRecord record;
   std::string namespace_name, name, queue;
-  bool lost_node = false;
+  bool in_repair = false;
 
   /// Returns true if it stands in a queue, and could take room that comes free.
   bool competes() const;

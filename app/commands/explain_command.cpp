@@ -142,7 +142,7 @@ class Inquiry {
     session_ = open_session(flags_.run, input, messages_, exit_);
     read_past_use();
     for (core::Workload& each : session_.input->inventory.workloads) {
-      if (const RecordedGang* gang = gangs.of(each)) each.status.lost_node = gang->lost_node;
+      if (const RecordedGang* gang = gangs.of(each)) each.status.in_repair = gang->in_repair;
     }
     const auto workload = find_explained(inventory(), name_, namespace_name_);
     tell_own_faults(workload ? inventory().workloads[*workload].origin.name

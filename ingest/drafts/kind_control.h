@@ -57,6 +57,9 @@ struct KindControl {
   Completions (*completions)(reader::Value object) = nullptr;
   /// Returns how many evicted pods the object survives.
   std::int64_t (*spare_failures)(reader::Value object) = nullptr;
+  /// Returns the longest time, in nanoseconds, that its controller may now wait before it replaces
+  /// a failed pod.
+  std::int64_t (*backoff)(reader::Value object) = nullptr;
   /// Returns the first ordinal and the number of the pods that it adopts by their names.
   std::pair<std::int64_t, std::int64_t> (*ordinals)(reader::Value spec) = nullptr;
   std::string_view rank_label = {};    // A pod with this label can use only the slot of its rank.

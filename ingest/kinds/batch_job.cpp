@@ -159,6 +159,24 @@ std::int64_t spare_failures_of(reader::Value job) {
          status["uncountedTerminatedPods"]["failed"].size();
 }
 
+/// The controller waits 10 seconds, doubled for each further failure since the last success, and at
+/// most 10 minutes. It also counts the failures that a podFailurePolicy hides from the status.
+std::int64_t backoff_of(reader::Value job) {
+  constexpr std::int64_t kFirst = 10'000'000'000, kLongest = 60 * kFirst, kMostDoublings = 6;
+  const reader::Value status = job["status"];
+  for (const char* end : {"FailureTarget", "Failed", "SuccessCriteriaMet", "Complete"}) {
+    if (condition_is_true(status, end)) return 0;
+  }
+  for (reader::Value rule = job["spec"]["podFailurePolicy"]["rules"].first(); rule;
+       rule = rule.next()) {
+    if (rule["action"].text() == "Ignore") return kLongest;
+  }
+  const std::int64_t failures =
+      std::min<std::int64_t>(status["failed"].integer().value_or(0), INT32_MAX) +
+      status["uncountedTerminatedPods"]["failed"].size();
+  return failures <= 0 ? 0 : std::min(kLongest, kFirst << std::min(failures - 1, kMostDoublings));
+}
+
 /// The template of a Job that has a start time cannot change.
 ResumeStep gate_job(nlohmann::json& job, const Gating& how) {
   const nlohmann::json before = job["spec"];
@@ -201,6 +219,7 @@ void register_batch_job(WorkloadKinds& kinds) {
                                .gate = gate_job,
                                .completions = completions_of,
                                .spare_failures = spare_failures_of,
+                               .backoff = backoff_of,
                                .rank_label = kCompletionIndexLabel,
                                .makes_only_pods = true,
                                .makes_all_pods_at_once = true}});

@@ -160,7 +160,8 @@ template <>
 inline constexpr auto kFields<RepairTerms> = fields<RepairTerms>(
     field("independent", &RepairTerms::independent), Retired{R"("maxWait":)"},
     field("movesWhole", &RepairTerms::moves_whole), Retired{R"("since":)"},
-    field("stage", &RepairTerms::stage), field("withoutFailure", &RepairTerms::without_failure));
+    field("stage", &RepairTerms::stage), field("stopped", &RepairTerms::stopped),
+    field("withoutFailure", &RepairTerms::without_failure));
 
 template <>
 inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
@@ -171,7 +172,7 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("checks", &WorkloadStatus::checks), field("conditions", &WorkloadStatus::conditions),
     field("evicted", &WorkloadStatus::evicted), field("finished", &WorkloadStatus::finished),
     field("limitIsEnforced", &WorkloadStatus::limit_is_enforced),
-    field("lostNode", &WorkloadStatus::lost_node),
+    field("lostNode", &WorkloadStatus::in_repair),
     field("lostSince", &WorkloadStatus::lost_since, INT64_MIN),
     field("podsReady", &WorkloadStatus::pods_ready), field("promise", &WorkloadStatus::promise),
     field("protection", &WorkloadStatus::protection),

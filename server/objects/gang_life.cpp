@@ -138,8 +138,8 @@ void admit(core::WorkloadState& gang, const core::Admitted& admitted, std::int64
   gang.since = now;
   gang.requeue_at = INT64_MIN;
   gang.avoid.clear();
-  // In a cluster, the admission may still be withdrawn, so the connector says when a pod runs.
-  gang.lost_node = gang.lost_node && gang.managed;
+  // In a cluster, the admission may still be withdrawn, so the connector says when it runs.
+  gang.in_repair = gang.in_repair && gang.managed;
   if (gang.managed) gang.facts.admitted_limit = gang.workload->limit;
   // This saves the connector a report before it releases the pods.
   if (gang.admission->pods() >= gang.workload->total_pods()) gang.facts.never_preempts = false;
@@ -158,7 +158,7 @@ void accept(core::WorkloadState& gang, const core::WorkloadStatus& shown, std::i
 void adopt(core::WorkloadState& gang, const core::GangOrder& record, std::int64_t now) {
   gang.avoid = record.avoid;
   set_active(gang, record.active);
-  gang.lost_node = record.lost_node && record.active;
+  gang.in_repair = record.in_repair && record.active;
   gang.requeues = record.requeues;
   gang.requeue_at = record.requeue_at;
   if (record.admission) {
@@ -341,7 +341,7 @@ void begin_eviction(core::WorkloadState& gang, const core::LifeChange& change, s
   drop_useless_promise(gang);
   gang.eviction = change.reason;
   gang.eviction_began = now;
-  gang.lost_node = (gang.lost_node && gang.managed) ||
+  gang.in_repair = (gang.in_repair && gang.managed) ||
                    core::is_loss_of_node(change.reason, *gang.workload, gang.facts.repair);
   gang.requeues = change.requeues + (change.reason == core::EvictionReason::kBindTimeout ? 1 : 0);
   gang.requeue_at = change.requeue_at;
@@ -398,6 +398,8 @@ void forget_backoff(core::WorkloadState& gang) {
   gang.requeue_at = INT64_MIN;
 }
 
-void end_recovery(core::WorkloadState& gang) { gang.lost_node = false; }
+void begin_repair(core::WorkloadState& gang) { gang.in_repair = true; }
+
+void end_repair(core::WorkloadState& gang) { gang.in_repair = false; }
 
 }  // namespace tessera::live

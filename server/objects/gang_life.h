@@ -75,6 +75,8 @@ void set_promise(core::WorkloadState& gang, std::shared_ptr<const core::Promise>
 void set_unqueued(core::WorkloadState& gang, bool runs);
 void set_active(core::WorkloadState& gang, bool active);
 void forget_backoff(core::WorkloadState& gang);
-void end_recovery(core::WorkloadState& gang);
+/// The repair outlasts the admission. An eviction for a lost node begins one too.
+void begin_repair(core::WorkloadState& gang);
+void end_repair(core::WorkloadState& gang);
 
 }  // namespace tessera::live

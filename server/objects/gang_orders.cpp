@@ -17,6 +17,7 @@ void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::
   // The engine hears of a gang whose workload is another object.
   gang.workload = std::make_shared<core::Workload>(*gang.workload);
   if (order.facts) gang.facts = *order.facts;
+  if (order.in_repair && order.what != OrderKind::kAdopt) begin_repair(gang);
   switch (order.what) {
     case OrderKind::kAdopt:
       return adopt(gang, order, now);
@@ -31,14 +32,14 @@ void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::
     case OrderKind::kActivate:
     case OrderKind::kDeactivate:
       set_active(gang, order.what == OrderKind::kActivate);
-      end_recovery(gang);
+      end_repair(gang);
       return forget_backoff(gang);
     case OrderKind::kEvict:
     case OrderKind::kAvoidNothing:
       gang.avoid = order.avoid;
       return;
     case OrderKind::kRecovered:
-      return end_recovery(gang);
+      return end_repair(gang);
     case OrderKind::kPassCheck:
       gang.passed_check = order.check;
       return;

@@ -193,13 +193,12 @@ bool is_enlarged(const core::Workload& old, const core::Workload& asked) {
 }
 
 /// Tessera suspends a job only while it evicts the gang, so any other suspension is a user's.
-void end_recovery_of_changed_job(core::WorkloadState& gang, const core::Workload* old,
-                                 bool toggled) {
-  if (!gang.lost_node || old == nullptr) return;
+void end_repair_of_changed_job(core::WorkloadState& gang, const core::Workload* old, bool toggled) {
+  if (!gang.in_repair || old == nullptr) return;
   const bool was_suspended = toggled && gang.suspended && !gang.evicting;
   if (was_suspended || !gang.workload->active || gang.finished() ||
       is_enlarged(*old, *gang.workload))
-    end_recovery(gang);
+    end_repair(gang);
 }
 
 /// The connector has counted the finished pods for the old size, so the gang might preempt for pods
@@ -271,7 +270,7 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   if (asks_anew) start_afresh(gang, workload, cause);
   if (asks_anew || (old && old->priority != workload.priority)) ++gang.generation;
   gang.workload = std::make_shared<core::Workload>(std::move(workload));
-  end_recovery_of_changed_job(gang, old.get(), toggled);
+  end_repair_of_changed_job(gang, old.get(), toggled);
   if (gang.promise && gang.promise->grows && old->total_pods() != gang.workload->total_pods())
     set_promise(gang, nullptr);
   if (has_slots && old && old->total_pods() < gang.workload->total_pods())
@@ -313,7 +312,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.requeues = std::max(status.requeues, gang.requeues);
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   status.promise = gang.promise;
-  status.lost_node = gang.lost_node;
+  status.in_repair = gang.in_repair;
   if (gang.admissions > 0 || gang.managed) status.queued_since = gang.queued_since();
   status.protection = std::max(status.protection, gang.facts.protection);
   status.suspect_nodes = gang.facts.suspect_nodes;

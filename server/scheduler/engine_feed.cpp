@@ -420,7 +420,7 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   if (change.kind == kStarted) live::start(gang);
   if (change.kind == kSuspended && gang.workload->active) live::set_active(gang, false);
   if (change.kind == kSuspended || change.kind == kSpared) live::set_promise(gang, nullptr);
-  if (change.kind == kSuspended) live::end_recovery(gang);
+  if (change.kind == kSuspended) live::end_repair(gang);
   if (change.kind == kShrunk) live::end_shedding(gang);
   if (change.kind != kEvicting) return;
   live::begin_eviction(gang, change, now);

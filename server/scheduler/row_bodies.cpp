@@ -99,7 +99,7 @@ std::string order_row_text(const core::Order& order) {
                                                .admissions = back->admissions,
                                                .requeue_at = back->requeue_at,
                                                .admission = back->admission,
-                                               .lost_node = back->has_unhealthy_nodes});
+                                               .in_repair = back->has_unhealthy_nodes});
   if (const auto* use = std::get_if<core::InheritedUse>(&order)) return core::text_of_value(*use);
   const auto* budgets = std::get_if<core::BudgetChanges>(&order);
   return budgets != nullptr ? core::text_of_value(*budgets)
@@ -115,7 +115,7 @@ Result<core::Order> read_order_row(std::string_view body, const live::WorkloadSt
     const live::GangPtr gang = gangs.find(order.workload);
     if (!gang || !gang->stored) return order;
     return core::TakeBack{order.workload,  order.uid,       order.admissions,
-                          order.admission, order.lost_node, order.requeue_at};
+                          order.admission, order.in_repair, order.requeue_at};
   }
   if (core::InheritedUse order; is_text_of(order) && order.use) return order;
   if (core::BudgetChanges order; is_text_of(order)) return order;

@@ -11,14 +11,14 @@ namespace {
 
 /// A gang that has more than its minimum goes on working while a slot is open.
 std::int64_t stalled_gpus(const core::WorkloadState& gang) {
-  if (!gang.admission) return gang.lost_node ? gang.workload->least_gpus() : 0;
+  if (!gang.admission) return gang.in_repair ? gang.workload->least_gpus() : 0;
   const core::RepairTerms& terms = gang.facts.repair;
   const bool lacks_node =
       !terms.without_failure && std::any_of(gang.broken.begin(), gang.broken.end(),
                                             [](const core::BrokenHost& each) { return each.lost; });
-  if (!lacks_node && !gang.lost_node) return 0;
+  if (!lacks_node && !gang.in_repair) return 0;
   const std::int64_t gpus = core::Admitted{{}, gang.workload, gang.admission, {}}.gpus();
-  const bool stands_still = gang.lost_node || terms.stage != core::RepairTerms::Stage::kUndamaged ||
+  const bool stands_still = gang.in_repair || terms.stage != core::RepairTerms::Stage::kUndamaged ||
                             gpus <= gang.workload->least_gpus();
   return stands_still ? gpus : 0;
 }

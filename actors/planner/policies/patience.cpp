@@ -28,7 +28,7 @@ Patience patience_of(const PlanContext& context, const Workload& workload,
 std::shared_ptr<const Patience> open_patience(const PlanContext& context, const WindowItem& gang,
                                               Preemption found) {
   const bool knows_time = context.now != INT64_MIN && context.options->now != 0;
-  if (!knows_time || context.options->profile.max_patience == 0 || gang.recovers) return nullptr;
+  if (!knows_time || context.options->profile.max_patience == 0) return nullptr;
   if (context.new_admissions != nullptr) context.new_admissions->withdraw(found);
   Patience patience = patience_of(context, *gang.workload, found);
   if (patience.end(gang.queued_since) <= context.time()) return nullptr;

@@ -74,7 +74,11 @@ class PromisedTurns {
     }
     const bool stands = !stale_.contains(w) && !awaits_protected_gang(w) &&
                         (has_victims || (!attempt.placed && fits_after_other_evictions(w)));
-    if (stands && attempt.placed && takes_reserved_hosts(item, attempt)) attempt = {};
+    const bool orders_for_repair =
+        item.in_repair && std::any_of(attempt.pod_sets.begin(), attempt.pod_sets.end(),
+                                      std::mem_fn(&PodSetDecision::delayed));
+    if (stands && attempt.placed && (orders_for_repair || takes_reserved_hosts(item, attempt)))
+      attempt = {};
     if (attempt.placed && item.grows) return builder_.grow(w, 0, std::move(attempt.pod_sets), 0);
     if (attempt.placed) {
       refused.detail = preemptor_.guarantees().fault(*item.workload, queue(w), attempt.pod_sets);

@@ -5,6 +5,7 @@
 #include "actors/planner/repair/replacing.h"
 #include "actors/planner/repair/slot_preemption.h"
 #include "actors/planner/repair/slot_search.h"
+#include "actors/queues/admission_checks.h"
 
 namespace tessera::core {
 namespace {
@@ -27,8 +28,20 @@ Admitted tolerating_recovery(Admitted gang) {
   return gang;
 }
 
-/// Opens the other slots too. Their pods are expected to tolerate what those of the open ones do.
-Admitted with_all_slots_open(Admitted gang) {
+bool is_listed(const std::vector<std::pair<std::int64_t, std::int64_t>>& slots, const Slot& slot) {
+  return std::binary_search(slots.begin(), slots.end(),
+                            std::pair(static_cast<std::int64_t>(slot.pod_set), slot.rank));
+}
+
+bool may_move_more(const RepairTerms& terms) { return terms.moves_whole || !terms.stopped.empty(); }
+
+/// Returns true if the slot has a host, but may leave it together with the open slots.
+bool may_follow(const RepairTerms& terms, const Slot& slot) {
+  return !slot.wanted && (terms.moves_whole || is_listed(terms.stopped, slot));
+}
+
+/// Opens those slots too. Their pods are expected to tolerate what those of the open ones do.
+Admitted with_followers_open(Admitted gang) {
   std::vector<Slot> slots = slots_of(*gang.admission);
   std::map<std::size_t, topology::NodeFilter> filters;  // by pod set
   for (const Slot& slot : slots) {
@@ -37,7 +50,7 @@ Admitted with_all_slots_open(Admitted gang) {
   const std::vector<topology::Toleration> tolerations = filters.begin()->second.tolerations;
   ShapePtr last;
   for (Slot& slot : slots) {
-    if (slot.wanted) continue;
+    if (!may_follow(gang.workload->status.repair, slot)) continue;
     const auto [filter, is_new] =
         filters.try_emplace(slot.pod_set, gang.workload->gang.pod_sets[slot.pod_set].filter);
     if (is_new && filter->second.tolerations.empty()) filter->second.tolerations = tolerations;
@@ -116,9 +129,7 @@ class RepairTurns {
 
   static SlotFilter independent_slots(const RepairTerms& terms) {
     return [&terms](const Slot& slot) {
-      return terms.stage == Stage::kUndamaged ||
-             std::binary_search(terms.independent.begin(), terms.independent.end(),
-                                std::pair(static_cast<std::int64_t>(slot.pod_set), slot.rank));
+      return terms.stage == Stage::kUndamaged || is_listed(terms.independent, slot);
     };
   }
 
@@ -152,24 +163,38 @@ class RepairTurns {
     return search.result();
   }
 
-  /// Calls `search` with a gang whose slots are all open, while its nodes are free.
+  /// Calls `search` with a gang whose restarting slots are all open, while their nodes are free.
   template <class Search>
   auto as_a_whole(const Admitted& gang, const Search& search) {
-    Trial trial(usage_);
-    Held room = usage_.held().at(gang.gang);
+    const RepairTerms& terms = gang.workload->status.repair;
+    std::vector<Slot> slots = slots_of(*gang.admission);
+    std::erase_if(slots, [&](const Slot& each) { return !may_follow(terms, each); });
+    Held room =
+        terms.moves_whole
+            ? usage_.held().at(gang.gang)
+            : usage_.held_of_part(*gang.workload, with_slots(*gang.admission, std::move(slots)));
     room.quota.clear();
+    Trial trial(usage_);
     trial.release(trial.keep(std::move(room)));
-    return search(with_all_slots_open(gang));
+    return search(with_followers_open(gang));
   }
 
+  enum class Nodes : std::uint8_t { kExisting, kAlsoOrdered };
+
   /// A slot never leaves its flavor, so such a gang must give its admission up.
-  bool fits_other_flavor(const Admitted& gang) {
+  bool fits_other_flavor(const Admitted& gang, Nodes nodes) {
+    if (!gang.workload->status.repair.moves_whole) return false;
     const Directory::Entry entry = context_.definitions->directory.enter(*gang.workload);
     if (entry.reason != Reason::kNone || context_.definitions->flavors.size() < 2) return false;
+    const std::optional<PlanQueue> existing =
+        with_existing_nodes(*entry.queue, context_.definitions->flavors);
+    // Without ordered nodes, the test for existing nodes has had the same result.
+    if (nodes == Nodes::kAlsoOrdered && !existing) return false;
+    const PlanQueue& queue = nodes == Nodes::kExisting && existing ? *existing : *entry.queue;
     Trial trial(usage_);
     trial.release(usage_.held().at(gang.gang));
     const Attempt attempt = context_.planner->evaluate(
-        *AsPlanned(*gang.workload, *entry.queue, context_), *entry.queue, usage_, context_.rule());
+        *AsPlanned(*gang.workload, *entry.queue, context_), queue, usage_, context_.rule());
     const auto keeps_flavors = [](const PodSetDecision& now, const PodSetAssignment& before) {
       const auto was_held = [&](const auto& one) {
         return std::any_of(before.flavors.begin(), before.flavors.end(),
@@ -185,9 +210,8 @@ class RepairTurns {
 
   void complete(const Admitted& gang) {
     usage_.end_promise(gang.gang);
-    const bool moves_whole = gang.workload->status.repair.moves_whole;
     Replacement found = search_all(gang);
-    if (moves_whole && !is_complete(found)) {
+    if (may_move_more(gang.workload->status.repair) && !is_complete(found)) {
       Replacement whole = as_a_whole(gang, [&](const Admitted& open) { return search_all(open); });
       whole.hosts = found.hosts;
       if (is_complete(whole)) found = std::move(whole);
@@ -202,13 +226,26 @@ class RepairTurns {
                         .rejection = found.rejection};
     if (promise_stands(gang)) {
       usage_.promise(gang.gang, *gang.workload, promise_of(gang.gang)->admission);
-    } else if (moves_whole && fits_other_flavor(gang)) {
+    } else if (fits_other_flavor(gang, Nodes::kExisting)) {
       failure.evicts = true;
-      return take(std::move(failure));
     } else {
       preempt(gang, failure);
+      failure.evicts =
+          has_no_victims(gang, failure) && fits_other_flavor(gang, Nodes::kAlsoOrdered);
     }
+    if (failure.evicts) return take(std::move(failure));
     (usage_.has_promise(gang.gang) ? out_.replacements : incomplete_).push_back(std::move(failure));
+  }
+
+  static bool may_search_victims(const RepairTerms& terms) {
+    return terms.stage == Stage::kPreempts || terms.stage == Stage::kAwaitsPods;
+  }
+
+  /// Returns false also if the gang has not been allowed to search for victims yet.
+  bool has_no_victims(const Admitted& gang, const Replacement& failure) const {
+    const bool never_preempts = context_.options->profile.open_slots != config::OpenSlots::kPreempt;
+    return (never_preempts || may_search_victims(gang.workload->status.repair)) &&
+           !failure.will_preempt && !usage_.has_promise(gang.gang);
   }
 
   /// Returns true if the gang still waits for victims whose nodes would complete it.
@@ -229,7 +266,7 @@ class RepairTurns {
 
   void preempt(const Admitted& gang, Replacement& failure) {
     const RepairTerms& terms = gang.workload->status.repair;
-    if (terms.stage != Stage::kPreempts && terms.stage != Stage::kAwaitsPods) return;
+    if (!may_search_victims(terms)) return;
     const SlotSearch search(context_, gang);
     const PlanQueue* queue = search.queue();
     const bool is_in_queue =
@@ -243,7 +280,7 @@ class RepairTurns {
     };
     const auto find_for_slots_or_whole = [&] {
       std::optional<Preemption> found = find_victims(gang);
-      return !found && terms.moves_whole ? as_a_whole(gang, find_victims) : found;
+      return !found && may_move_more(terms) ? as_a_whole(gang, find_victims) : found;
     };
     std::optional<Preemption> found;
     if (preemptor().may_preempt(*queue)) found = find_for_slots_or_whole();

@@ -61,7 +61,7 @@ spec:
                 description: The number of racks that the admission uses.
                 type: integer
               lostNode:
-                description: The gang was evicted because a node was broken, and has not run since.
+                description: The gang is in repair. It has lost a node, and has not run whole since.
                 type: boolean
               recovering:
                 description: The gang has lost a node and has at least replacement.protectedGpus GPUs, so it goes first and may evict smaller gangs.
@@ -109,9 +109,19 @@ spec:
                   usedSeconds:
                     description: How long the earlier restarts have taken.
                     type: integer
+                  backoffSince:
+                    description: Since when the controller of its Job may be waiting before it replaces failed pods. No deadline runs meanwhile.
+                    type: string
+                  backoffSeconds:
+                    description: How long the earlier waits of that controller have taken.
+                    type: integer
                   wholeSince:
                     description: Since when the gang has run whole. After replacement.maxWait, the earlier restarts no longer count.
                     type: string
+              selectorHashes:
+                description: For each pod set, a hash of the node selectors with which its pods last ran. It tells a changed pod from a changed node.
+                type: object
+                additionalProperties: {type: integer, format: int64}
               term:
                 description: The leaseTransitions of the Lease when this status was written.
                 type: integer

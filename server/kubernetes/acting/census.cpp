@@ -43,14 +43,63 @@ bool awaits_devices(const Pod& pod, const NodeRoom& nodes) {
   });
 }
 
+bool has_changed_pod(const SlotTracker& slots) {
+  const std::vector<core::Slot>& held = slots.result().slots;
+  return std::any_of(held.begin(), held.end(), [&](const core::Slot& each) {
+    return core::has_changed_pod(slots.view(), each);
+  });
+}
+
 /// A Job whose pods take turns is without a running pod again and again in its normal course.
 bool is_restarting(const Job* job, const SlotTracker& slots, const core::GangCondition& gang) {
-  const std::vector<core::Slot>& held = slots.result().slots;
   const bool takes_turns = job != nullptr && job->completions.in_turns;
-  return !gang.runs && !gang.may_run && !held.empty() && !takes_turns &&
-         std::none_of(held.begin(), held.end(), [&](const core::Slot& each) {
-           return core::has_changed_pod(slots.view(), each);
-         });
+  return !gang.runs && !gang.may_run && !slots.result().slots.empty() && !takes_turns &&
+         !has_changed_pod(slots);
+}
+
+bool has_stuck_pod(const SlotTracker& slots) {
+  return std::any_of(slots.outsiders().begin(), slots.outsiders().end(),
+                     std::mem_fn(&Pod::abandoned));
+}
+
+/// A pod set without any pod may come later, unless its pods have just ended.
+bool runs_whole(const SlotTracker& slots, const Census& pods, const core::GangCondition& gang,
+                const core::GangProgress& progress) {
+  if (pods.bound == 0 || gang.lacks_slots) return false;
+  if (pods.bound >= std::min(progress.size, pods.slots)) return true;
+  const core::SlotReview& review = slots.result();
+  std::vector<std::int64_t> bound = slots.view().left_out;
+  for (std::size_t i = 0; i < review.slot_of.size(); ++i) {
+    const std::size_t p = slots.view().pods[i].pod_set;
+    const bool has_slot = review.slot_of[i] != core::kNoPosition && p != core::kNoPosition;
+    if (has_slot && slots.pods()[i]->bound) ++bound[p];
+  }
+  for (std::size_t p = 0; !pods.terminating && !gang.has_stuck_pod && p < bound.size(); ++p) {
+    if (review.seated[p] == 0) bound[p] = review.sound[p];
+  }
+  return core::meets_minimum(slots.view().workload->gang, slots.facts(), bound);
+}
+
+/// A repair begins when a gang that has run falls below its minimum on a broken node. It lasts
+/// until the gang runs whole again, or its pods return changed.
+bool is_in_repair(const core::WorkloadState& gang, const SlotTracker& slots, const Census& pods,
+                  const core::GangCondition& condition, const core::GangProgress& progress) {
+  const bool holds = gang.in_repair ? !runs_whole(slots, pods, condition, progress)
+                                    : progress.ran && condition.lost_node && condition.lacks_slots;
+  return holds && !(progress.ran && has_changed_pod(slots));
+}
+
+/// A pod set without any pod may come later, so it counts only if the gang stands still.
+void add_backoff(const Mirror& mirror, const SlotTracker& slots, const Census& pods,
+                 const core::GangProgress& progress, core::GangCondition& out) {
+  const core::SlotReview& review = slots.result();
+  bool lacks_pods = pods.seated < pods.slots && (pods.seated == 0 || out.lacks_slots);
+  for (std::size_t p = 0; p < review.seated.size(); ++p)
+    lacks_pods = lacks_pods || (review.seated[p] > 0 && review.seated[p] < review.sound[p]);
+  out.awaits_controller = lacks_pods && (progress.ran || out.in_repair);
+  const bool matters = out.awaits_controller || progress.since(core::Wait::kBackoff) != 0;
+  if (const Job* job = matters ? mirror.job(*slots.view().workload) : nullptr)
+    out.backoff = mirror.backoffs().longest(*job);
 }
 
 /// Counts by pod set the pods that have a slot, and those that are still terminating.
@@ -167,6 +216,7 @@ Census count_pods(const SlotTracker& slots, const NodeRoom& nodes) {
   const std::int64_t steady = slots.steady();
   Census pods{steady + std::ssize(review.slots), sum_of(review.seated), 0, steady, steady, steady};
   pods.began = slots.view().began;
+  pods.present = steady + std::ssize(slots.pods());
   for (std::size_t i = 0; i < review.steps.size(); ++i) {
     const Pod& pod = *slots.pods()[i];
     const bool has_slot = review.slot_of[i] != core::kNoPosition,
@@ -211,10 +261,12 @@ core::GangProgress progress_after(core::GangProgress progress, const core::Workl
     progress.former_size = std::max(progress.former_size, gang.admission->pods());
   const std::int64_t wanted = gang.workload->total_pods() - finished_in(slots.facts());
   if (pods.slots >= std::min(progress.former_size, wanted)) progress.former_size = 0;
+  slots.note_selectors(progress);
   return progress;
 }
 
-core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots, const Census& pods,
+core::GangCondition condition_of(const Mirror& mirror, const core::WorkloadState& gang,
+                                 const SlotTracker& slots, const Census& pods,
                                  const core::GangProgress& progress,
                                  const config::Profile& profile) {
   const core::Workload& workload = *slots.view().workload;
@@ -226,7 +278,7 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
   out.may_run = pods.on_deleted_node || pods.has_former_members;
   out.restarts = progress.ran && profile.open_slots != config::OpenSlots::kMove &&
                  is_restarting(mirror.job(workload), slots, out);
-  out.has_terminating_pods = pods.terminating;
+  out.has_terminating_pods = pods.terminating && profile.open_slots != config::OpenSlots::kMove;
   out.may_be_scaled_away = workload.is_made_of_pods();
   out.lacks_slots = lacks_slots(slots, pods, progress);
   const bool has_enough_pods = pods.seated >= progress.size ||
@@ -248,6 +300,9 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
   out.recall_fails_job = job != nullptr && std::ssize(pods.unbound) > job->spare_failures;
   out.has_added_pods = progress.ran && pods.bound >= progress.size;
   if (workload.is_made_of_pods()) add_member_rules(mirror, slots, out);
+  out.has_stuck_pod = has_stuck_pod(slots);
+  out.in_repair = is_in_repair(gang, slots, pods, out, progress);
+  add_backoff(mirror, slots, pods, progress, out);
   return out;
 }
 

@@ -11,6 +11,7 @@ namespace tessera::kubernetes {
 /// The pods of an admitted gang, counted.
 struct Census {
   std::int64_t slots = 0, seated = 0, waiting = 0, running = 0, bound = 0, ready = 0;
+  std::int64_t present = 0;  // These pods exist, or still terminate in time.
   bool terminating = false, needs_room = false, lacks_pods = false;
   bool has_former_members = false;       // Pods of a removed subgroup still run, without slots.
   bool began = false;                    // A pod of this admission has been released.
@@ -31,7 +32,8 @@ Census count_pods(const SlotTracker& slots, const NodeRoom& nodes);
 core::GangProgress progress_after(core::GangProgress progress, const core::WorkloadState& gang,
                                   const SlotTracker& slots, const Census& pods);
 /// Fills in what follows from the gang's slots, pods and nodes.
-core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots, const Census& pods,
+core::GangCondition condition_of(const Mirror& mirror, const core::WorkloadState& gang,
+                                 const SlotTracker& slots, const Census& pods,
                                  const core::GangProgress& progress,
                                  const config::Profile& profile);
 /// Marks the empty slots that the gang can do without, beginning with the highest ranks.

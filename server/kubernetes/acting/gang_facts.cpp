@@ -158,6 +158,15 @@ bool lacks_pods(const Mirror& mirror, const core::WorkloadState& gang,
   return !core::meets_minimum(gang.workload->gang, facts, pods);
 }
 
+bool awaits_its_pods(const Mirror& mirror, const core::WorkloadState& gang,
+                     const core::GangFacts& facts) {
+  const Members& members = mirror.members(gang.workload->uid);
+  const bool is_held_up =
+      gang.in_repair && std::any_of(members.begin(), members.end(),
+                                    [](const auto& each) { return each.second->abandoned; });
+  return (gang.requeues > 0 || is_held_up) && lacks_pods(mirror, gang, facts);
+}
+
 bool lacks_pods_to_grow(const Mirror& mirror, const core::WorkloadState& gang,
                         const core::GangFacts& facts, std::int64_t slots) {
   if (slots >= gang.workload->total_pods() - finished_in(facts)) return false;

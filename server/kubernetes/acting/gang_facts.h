@@ -33,6 +33,10 @@ bool makes_all_pods_at_once(const core::Workload& workload);
 /// Returns true if a gang that is not suspended has too few pods to start.
 bool lacks_pods(const Mirror& mirror, const core::WorkloadState& gang,
                 const core::GangFacts& facts);
+/// Returns true if a waiting gang is not admitted until its pods exist, because they have failed to
+/// appear before or a pod on a dead node holds them up.
+bool awaits_its_pods(const Mirror& mirror, const core::WorkloadState& gang,
+                     const core::GangFacts& facts);
 /// Returns true if the gang asks for more than these slots, but has no pods for them.
 bool lacks_pods_to_grow(const Mirror& mirror, const core::WorkloadState& gang,
                         const core::GangFacts& facts, std::int64_t slots);

@@ -72,7 +72,7 @@ std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReas
 }
 
 std::string recovery_clause(const core::WorkloadState& gang, std::int64_t protected_gpus) {
-  const bool displaces = gang.lost_node && !gang.cluster_queue.empty() &&
+  const bool displaces = gang.in_repair && !gang.cluster_queue.empty() &&
                          core::may_displace(*gang.workload, protected_gpus);
   return displaces ? ". It has lost a node, and may evict gangs with fewer than " +
                          counted(protected_gpus, "GPU", "GPUs") + "."

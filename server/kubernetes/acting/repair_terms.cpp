@@ -21,21 +21,16 @@ core::RepairTerms::Stage stage_of_preemption(const SlotTracker& slots, const Cen
   if (has_held_pod || !core::meets_minimum(workload.gang, slots.facts(), repaired)) return kHolds;
   // A StatefulSet may create a pod only after the previous one is ready. In a restart, that one
   // waits for the open slots even if it has a host.
-  const bool has_blocked_pod = restarts ? pods.seated > 0
-                                        : std::count(review.steps.begin(), review.steps.end(),
-                                                     core::PodStep::kAwaitHost) > 0;
+  const auto awaits_open_slot = [](core::PodStep step) {
+    return step == core::PodStep::kAwaitHost || step == core::PodStep::kAwaitSlice;
+  };
+  const bool has_blocked_pod =
+      restarts ? pods.seated > 0
+               : std::any_of(review.steps.begin(), review.steps.end(), awaits_open_slot);
   const bool creates_rest_later = !makes_all_pods_at_once(workload) &&
                                   !workload.is_made_of_pods() && !pods.terminating &&
                                   slots.outsiders().empty() && has_blocked_pod;
   return pods.seated == pods.slots || creates_rest_later ? kPreempts : kAwaitsPods;
-}
-
-/// Returns true if a slot is open because its node is broken, and none because its pod has changed.
-bool has_node_failure(const SlotTracker& slots, const core::GangCondition& condition) {
-  const std::vector<core::Slot>& held = slots.result().slots;
-  return condition.lost_node && std::none_of(held.begin(), held.end(), [&](const auto& each) {
-           return core::has_changed_pod(slots.view(), each);
-         });
 }
 
 }  // namespace
@@ -51,7 +46,7 @@ core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
       std::any_of(review.slots.begin(), review.slots.end(),
                   [](const core::Slot& each) { return each.wanted != nullptr; });
   core::RepairTerms terms{.without_failure = (condition.lacks_slots || condition.lacks_members) &&
-                                             !has_node_failure(slots, condition)};
+                                             !condition.in_repair};
   if (!is_damaged || profile.open_slots == config::OpenSlots::kMove) return terms;
   terms.stage = kHolds;
   const std::int64_t since = progress.since(core::Wait::kSlots);
@@ -69,6 +64,7 @@ core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
         std::none_of(seen.begin(), seen.end(), std::mem_fn(&core::ObservedPod::has_own_nodes));
     return terms;
   }
+  terms.stopped = review.stopped;
   const bool pods_start_singly =
       terms.stage == kOverdue || ingest::control_of(*slots.view().workload).has_stable_pods;
   if (pods_start_singly) terms.independent = review.awaited_by_pods;

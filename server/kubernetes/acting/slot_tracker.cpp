@@ -32,6 +32,11 @@ std::vector<std::int64_t> restarted_ranks(const core::WorkloadState& gang,
   return ranks;
 }
 
+std::uint32_t selectors_of(const core::GangProgress& progress, const solver::PodSet& pods) {
+  const auto found = progress.selectors.find(pods.name);
+  return found == progress.selectors.end() ? 0 : found->second;
+}
+
 }  // namespace
 
 void SlotTracker::note_pod(const std::string& name) {
@@ -44,11 +49,17 @@ void SlotTracker::note_pod(const std::string& name) {
 }
 
 bool SlotTracker::review(const core::WorkloadState& gang, const core::Admission& held, bool began,
+                         const core::GangProgress& progress,
                          std::vector<std::string> avoided_nodes) {
   view_.workload = gang.workload.get();
   view_.began = began;
+  view_.has_run = progress.ran;
+  view_.restarts_slices = progress.ran &&
+                          mirror_.profile().open_slots != config::OpenSlots::kMove &&
+                          gang.facts.repair.stage != core::RepairTerms::Stage::kOverdue &&
+                          !ingest::control_of(*gang.workload).has_stable_pods;
   view_.avoided_nodes = std::move(avoided_nodes);
-  if (is_partial_) look(*gang.workload);
+  if (is_partial_) look(gang, progress);
   // A pod can become ready or unready without a change of what its budget allows.
   const auto has_budget = [&](const Pod* pod) { return mirror_.has_budget(*pod); };
   if (is_partial_ &&
@@ -57,7 +68,7 @@ bool SlotTracker::review(const core::WorkloadState& gang, const core::Admission&
   const bool is_whole = !is_partial_ || result_.needs_whole_view;
   if (is_whole) {
     start_over(gang, held);
-    look(*gang.workload);
+    look(gang, progress);
   }
   is_partial_ = !result_.needs_whole_view;
   if (is_partial_) set_steady_aside();
@@ -67,7 +78,7 @@ bool SlotTracker::review(const core::WorkloadState& gang, const core::Admission&
 const std::vector<core::Slot>& SlotTracker::with_adopted(const core::WorkloadState& gang,
                                                          const core::Admission& held) {
   reset();
-  review(gang, held, true, {});
+  review(gang, held, true, {}, {});
   reset();
   return result_.slots;
 }
@@ -100,8 +111,8 @@ void SlotTracker::start_over(const core::WorkloadState& gang, const core::Admiss
                                           (job->completions.indexed && !job->completions.in_turns));
 }
 
-void SlotTracker::look(const core::Workload& workload) {
-  const Members& members = mirror_.members(workload.uid);
+void SlotTracker::look(const core::WorkloadState& gang, const core::GangProgress& progress) {
+  const Members& members = mirror_.members(gang.workload->uid);
   view_.slots = other_slots_;
   view_.left_out = steady_counts_;
   steady_in_view_ = std::ssize(steady_);
@@ -114,6 +125,7 @@ void SlotTracker::look(const core::Workload& workload) {
     if (found != members.end()) observe(*found->second);
     return found == members.end();
   });
+  compare_selectors(gang, progress);
   std::unordered_map<topology::Symbol, topology::Amounts> taken;
   view_.take_room = [&](std::size_t i, topology::Symbol host) {
     const Pod& pod = *pods_[i];
@@ -126,6 +138,49 @@ void SlotTracker::look(const core::Workload& workload) {
   };
   result_ = core::review_slots(view_);
   view_.take_room = nullptr;
+}
+
+/// While no pod of a pod set waits, a gang in repair keeps the answer that began the repair.
+void SlotTracker::compare_selectors(const core::WorkloadState& gang,
+                                    const core::GangProgress& progress) {
+  const std::vector<solver::PodSet>& pod_sets = gang.workload->gang.pod_sets;
+  view_.same_selectors.assign(pod_sets.size(), progress.ran && gang.in_repair);
+  std::vector<bool> has_changed(pod_sets.size());
+  for (std::size_t i = 0; progress.ran && i < pods_.size(); ++i) {
+    const Pod& pod = *pods_[i];
+    const std::size_t p = view_.pods[i].pod_set;
+    if (pod.released() || p == core::kNoPosition) continue;
+    const bool avoids_other_pods = pod.is_outranked || !pod.repelled_by.empty();
+    if (avoids_other_pods || pod.selectors != selectors_of(progress, pod_sets[p]))
+      has_changed[p] = true;
+    view_.same_selectors[p] = !has_changed[p];
+  }
+}
+
+void SlotTracker::note_selectors(core::GangProgress& progress) const {
+  constexpr std::size_t kMostPodSets = 1024;  // The Gang records them.
+  const std::vector<solver::PodSet>& pod_sets = view_.workload->gang.pod_sets;
+  std::vector<std::int64_t> unused(pod_sets.size());
+  for (const core::Slot& slot : result_.slots) ++unused[slot.pod_set];
+  std::map<std::size_t, std::set<std::uint32_t>> hashes;  // of the pod sets that have another one
+  for (std::size_t i = 0; i < pods_.size(); ++i) {
+    const std::size_t p = view_.pods[i].pod_set;
+    if (p == core::kNoPosition || result_.slot_of[i] == core::kNoPosition || !pods_[i]->runs())
+      continue;
+    --unused[p];
+    if (pods_[i]->selectors != selectors_of(progress, pod_sets[p])) hashes.try_emplace(p);
+  }
+  std::erase_if(hashes, [&](const auto& each) { return unused[each.first] > 0; });
+  if (hashes.empty()) return;
+  for (const auto& [name, pod] : mirror_.members(view_.workload->uid)) {
+    const auto own = hashes.find(places_->of(*pod).first);
+    if (own != hashes.end() && pod->runs()) own->second.insert(pod->selectors);
+  }
+  for (const auto& [p, own] : hashes) {
+    progress.selectors.erase(pod_sets[p].name);
+    if (own.size() == 1 && *own.begin() != 0 && progress.selectors.size() < kMostPodSets)
+      progress.selectors[pod_sets[p].name] = *own.begin();
+  }
 }
 
 void SlotTracker::observe(Pod& pod) {

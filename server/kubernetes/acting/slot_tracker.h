@@ -8,6 +8,7 @@
 
 #include <unordered_set>
 
+#include "actors/slots/deadlines.h"
 #include "actors/slots/slot_review.h"
 #include "server/kubernetes/acting/gang_facts.h"
 #include "server/kubernetes/acting/pod_room.h"
@@ -28,7 +29,9 @@ class SlotTracker {
 
   /// The results are valid until the mirror changes. Returns true if it has looked at all pods.
   bool review(const core::WorkloadState& gang, const core::Admission& held, bool began,
-              std::vector<std::string> avoided_nodes);
+              const core::GangProgress& progress, std::vector<std::string> avoided_nodes);
+  /// Updates the selectors of the pod sets whose slots all have a released pod.
+  void note_selectors(core::GangProgress& progress) const;
   /// Reviews all pods, and returns the slots of `held` together with those that they adopt.
   const std::vector<core::Slot>& with_adopted(const core::WorkloadState& gang,
                                               const core::Admission& held);
@@ -47,7 +50,8 @@ class SlotTracker {
 
  private:
   void start_over(const core::WorkloadState& gang, const core::Admission& held);
-  void look(const core::Workload& workload);
+  void look(const core::WorkloadState& gang, const core::GangProgress& progress);
+  void compare_selectors(const core::WorkloadState& gang, const core::GangProgress& progress);
   void observe(Pod& pod);
   void set_steady_aside();
 

@@ -107,7 +107,7 @@ core::GangFacts Supervisor::waiting_facts(const core::WorkloadState& gang) const
   const bool has_unplaced_pods =
       unplaced_pods_ && unplaced_pods_ == hash_of(mirror_.members(gang.workload->uid));
   if (has_unplaced_pods || calls_.now() < preempts_from_) facts.never_preempts = true;
-  facts.awaits_pods = gang.requeues > 0 && lacks_pods(mirror_, gang, facts);
+  facts.awaits_pods = awaits_its_pods(mirror_, gang, facts);
   return facts;
 }
 
@@ -149,8 +149,9 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
        {run_.avoids_until, run_.next_opening, stopper_.spared_until(), preempts_from_, limit_ends})
     set_timer(time);
   if (calls_.now() >= run_.avoids_until) run_.avoided.clear();
-  const bool is_whole = slots_.review(gang, *gang.admission, run_.began, run_.avoided);
-  census_ = count_pods(slots_, mirror_.nodes());
+  const bool is_whole =
+      slots_.review(gang, *gang.admission, run_.began, run_.progress, run_.avoided);
+  const std::int64_t present = std::exchange(census_, count_pods(slots_, mirror_.nodes())).present;
   note_progress(gang);
   Directive withdrawn = withdrawal(gang, denial);
   if (withdrawn.order) return withdrawn;
@@ -161,7 +162,9 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   run_.progress.is_reclaimed = false;
   if (!slots_.result().opens) run_.openings = 0;
   core::GangCondition condition =
-      condition_of(mirror_, slots_, census_, run_.progress, shared_.profile);
+      condition_of(mirror_, gang, slots_, census_, run_.progress, shared_.profile);
+  if (gang.in_repair && !condition.in_repair) return {order_to(What::kRecovered)};
+  condition.has_failed_again = census_.present < present;
   const std::vector<core::BudgetUse>& budgets = gang.facts.budgets;
   condition.keeps_pods = condition.keeps_pods || gang.facts.protection == core::Protection::kFull ||
                          std::any_of(budgets.begin(), budgets.end(),
@@ -170,6 +173,10 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   condition.awaits_victims =
       gang.promise && gang.promise->repairs && !gang.promise->waits_for.empty();
   std::optional<core::GangOrder> order = revision(gang, admitted_facts(gang, condition), is_whole);
+  if (condition.in_repair && !gang.in_repair) {
+    if (!order) order = report_of(gang.facts);
+    order->in_repair = true;
+  }
   condition.tried_moving = !order || run_.openings >= kMostOpenings;
   condition.lacks_pods = census_.lacks_pods && recorded && !census_.terminating;
   condition.is_past_time_limit = !order && calls_.now() >= limit_ends;
@@ -266,7 +273,7 @@ Directive Supervisor::lost_room(const core::WorkloadState& gang) {
 /// The gang does not grow again until one of its pods waits for a slot.
 Directive Supervisor::free_idle_slots(const core::WorkloadState& gang, GangStep step) {
   slots_.reset();
-  slots_.review(gang, *gang.admission, true, run_.avoided);
+  slots_.review(gang, *gang.admission, true, run_.progress, run_.avoided);
   const core::SlotReview& review = slots_.result();
   if (review.changed) return {revision(gang, gang.facts, true)};
   std::vector<bool> dropped = slots_to_free(mirror_, slots_);
@@ -346,8 +353,9 @@ core::NextStep Supervisor::step_for(const core::GangCondition& condition) {
       shared_.settings.bind_timeout + (census_.awaits_devices ? kTimeForDevices : 0);
   const core::NextStep next = core::next_step(
       condition, core::wait_limits(shared_.profile, bind_timeout), now, run_.progress);
-  // A damaged gang also depends on other gangs, and on nodes that it does not use.
-  const bool is_damaged = condition.lacks_slots || condition.lacks_members;
+  // A damaged gang also depends on other gangs, on nodes that it does not use, and on its Jobs.
+  const bool is_damaged = condition.lacks_slots || condition.lacks_members ||
+                          (condition.restarts && condition.awaits_controller);
   const std::int64_t longest = is_damaged ? 10 * kSecond : 3600 * kSecond;
   if (is_damaged || next.due != INT64_MAX)
     calls_.wake_at(calls_.now() + std::min(longest, next.due - now));
@@ -390,7 +398,6 @@ Directive Supervisor::ending(const core::WorkloadState& gang, const core::NextSt
 
 Directive Supervisor::go_on(const core::WorkloadState& gang, const core::NextStep& next,
                             const core::GangCondition& condition) {
-  if (gang.lost_node && census_.bound > 0) return {order_to(What::kRecovered)};
   const bool only_batch_jobs = shared_.settings.pods_ready_scope != "All";
   if (shared_.waits_for_ready && !gang.started &&
       counts_as_ready(mirror_, gang, slots_, census_, only_batch_jobs))
@@ -425,6 +432,7 @@ Directive Supervisor::evicting(const core::WorkloadState& gang) {
   const core::GangFacts waiting = waiting_facts(gang);
   out.order->facts.emplace(gang.facts).finished = waiting.finished;
   out.order->facts->never_preempts = waiting.never_preempts;
+  if (gang.in_repair) out.order->facts->awaits_pods = waiting.awaits_pods;
   return out;
 }
 

@@ -40,7 +40,7 @@ void open_broken_slots(const Mirror& mirror, const core::WorkloadState& gang,
                        const config::Profile& profile, std::int64_t now,
                        core::GangOrder& adoption) {
   SlotTracker tracker(mirror);
-  tracker.review(gang, held, true, {});
+  tracker.review(gang, held, true, progress, {});
   std::map<std::pair<std::size_t, std::int64_t>, core::ShapePtr> wanted;
   for (const core::Slot& slot : tracker.result().slots) {
     if (slot.wanted) wanted[{slot.pod_set, slot.rank}] = slot.wanted;
@@ -54,9 +54,10 @@ void open_broken_slots(const Mirror& mirror, const core::WorkloadState& gang,
   adoption.admission = std::make_shared<core::Admission>(core::with_slots(held, std::move(slots)));
   if (progress.size == 0) progress.size = held.pods();
   const Census pods = count_pods(tracker, mirror.nodes());
-  adoption.facts->repair =
-      repair_terms(tracker, pods, condition_of(mirror, tracker, pods, progress, profile), progress,
-                   profile, now);
+  const core::GangCondition condition =
+      condition_of(mirror, gang, tracker, pods, progress, profile);
+  adoption.in_repair = condition.in_repair;
+  adoption.facts->repair = repair_terms(tracker, pods, condition, progress, profile, now);
 }
 
 /// The Gang does not say whether the gang has given idle slots back. If it has no pods to grow
@@ -64,7 +65,7 @@ void open_broken_slots(const Mirror& mirror, const core::WorkloadState& gang,
 bool awaits_pods(const Mirror& mirror, const core::WorkloadState& gang,
                  const core::GangOrder& adoption) {
   const core::GangFacts& facts = adoption.facts.value();
-  if (!adoption.admission) return adoption.requeues > 0 && lacks_pods(mirror, gang, facts);
+  if (!adoption.admission) return awaits_its_pods(mirror, gang, facts);
   return !adoption.evicting && makes_all_pods_at_once(*gang.workload) && facts.never_preempts;
 }
 
@@ -100,6 +101,8 @@ core::GangOrder adoption_of_record(const Mirror& mirror, const GangRecord& recor
     gang.workload = restored;
   }
   gang.admission = adoption.admission;
+  gang.in_repair = adoption.in_repair;
+  gang.requeues = adoption.requeues;
   adoption.facts =
       with_recorded_facts(facts_of(mirror, gang, adoption.admission != nullptr), record);
   adoption.facts->awaits_pods = awaits_pods(mirror, gang, adoption);

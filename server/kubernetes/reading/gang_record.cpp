@@ -68,12 +68,23 @@ void read_restarts(Value written, core::GangProgress& out) {
   out.since(core::Wait::kRestart) = time("since");
   out.restart_time = core::limit_of_seconds(written["usedSeconds"].integer());
   out.whole_since = time("wholeSince");
+  out.since(core::Wait::kBackoff) = time("backoffSince");
+  out.backoff_time = core::limit_of_seconds(written["backoffSeconds"].integer());
+}
+
+bool has_restarted(const core::GangProgress& progress) {
+  return progress.since(core::Wait::kRestart) != 0 || progress.since(core::Wait::kBackoff) != 0 ||
+         progress.restart_time + progress.backoff_time > 0;
 }
 
 Json restarts_json(const core::GangProgress& progress) {
   Json out{{"usedSeconds", (progress.restart_time + kSecond - 1) / kSecond}};
   if (const std::int64_t since = progress.since(core::Wait::kRestart))
     out["since"] = ingest::timestamp_text(since);
+  if (const std::int64_t since = progress.since(core::Wait::kBackoff))
+    out["backoffSince"] = ingest::timestamp_text(since);
+  if (progress.backoff_time > 0)
+    out["backoffSeconds"] = (progress.backoff_time + kSecond - 1) / kSecond;
   if (progress.whole_since != 0) out["wholeSince"] = ingest::timestamp_text(progress.whole_since);
   return out;
 }
@@ -130,8 +141,11 @@ GangRecord record_of(Value object) {
   out.ready = status["ready"].text();
   read_progress(status["requeueState"]["progress"], out);
   read_restarts(status["restarts"], out.progress);
+  for (Value each = status["selectorHashes"].first(); each; each = each.next())
+    out.progress.selectors.emplace(each.key(),
+                                   static_cast<std::uint32_t>(each.integer().value_or(0)));
   out.provisioning = attempt_in(status["provisioning"]);
-  out.lost_node = status["lostNode"].text() == "true";
+  out.in_repair = status["lostNode"].text() == "true";
   for (Value node = status["requeueState"]["suspectNodes"].first(); node; node = node.next())
     out.suspect_nodes.emplace_back(node.text());
   out.cluster_queue = status["admission"]["clusterQueue"].text();
@@ -165,10 +179,11 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
   if (!status.message.empty()) out["message"] = status.message.substr(0, kLongestMessage);
   std::int64_t wanted = gang.workload->total_pods();
   for (const core::FinishedPods& each : gang.facts.finished) wanted -= each.count;
-  const bool has_restarted =
-      status.progress.since(core::Wait::kRestart) != 0 || status.progress.restart_time > 0;
-  if (status.admission && has_restarted) out["restarts"] = restarts_json(status.progress);
-  if (gang.lost_node) {
+  if (status.admission && has_restarted(status.progress))
+    out["restarts"] = restarts_json(status.progress);
+  if (status.admission && !status.progress.selectors.empty())
+    out["selectorHashes"] = status.progress.selectors;
+  if (gang.in_repair) {
     out["lostNode"] = true;
     if (gang.workload->has_protected_size(protected_gpus)) out["recovering"] = true;
   }
@@ -280,7 +295,7 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   out.active = record.active;
   const bool was_enlarged = !gang.workload->is_made_of_pods() &&
                             gang.workload->total_pods() > status["pods"].integer().value_or(0);
-  out.lost_node = record.lost_node && !was_enlarged;
+  out.in_repair = record.in_repair && !was_enlarged;
   const std::shared_ptr<core::Admission> admission = admission_in(status);
   if (admission) infer_slots(*gang.workload, *admission);
   out.admission = admission;

@@ -34,7 +34,7 @@ struct GangRecord {
   std::optional<core::AdmittedTerms> terms;
   core::GangProgress progress;
   std::vector<std::string> suspect_nodes;
-  bool started = false, lost_node = false;
+  bool started = false, in_repair = false;
   std::int64_t term = 0, max_exec_time = 0, admitted_limit = 0;
   ProvisioningAttempt provisioning;
   std::uint64_t seen = 0;  // Mirror::tick() when this version was read

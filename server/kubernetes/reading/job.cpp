@@ -100,6 +100,7 @@ Job job_of(const Resource& resource, const Name& name, reader::Value object,
   job.is_scheduled = ingest::condition_is_true(object["status"], scheduled_condition(resource));
   if (control.completions != nullptr) job.completions = control.completions(object);
   if (control.spare_failures != nullptr) job.spare_failures = control.spare_failures(object);
+  if (control.backoff != nullptr) job.backoff = control.backoff(object);
   job.max_exec_time =
       core::limit_of_seconds(topology::parse_integer(metadata["labels"][kMaxExecTimeLabel].text()));
   constexpr std::string_view kParameterPrefix = "provreq.kueue.x-k8s.io/";

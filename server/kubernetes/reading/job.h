@@ -31,6 +31,7 @@ struct Job {
   bool is_scheduled = false;    // It is a PodGroup whose condition says so.
   ingest::Completions completions = {};
   std::int64_t spare_failures = 0;  // It survives the eviction of this many pods.
+  std::int64_t backoff = 0;         // KindControl describes this.
   std::int64_t max_exec_time = 0;
   std::string text = {};         // all of it, if it is suspended and managed
   std::uint64_t seen = 0;        // Mirror::tick() when this version was read

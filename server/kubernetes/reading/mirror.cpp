@@ -222,6 +222,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
   } else if (const auto job = jobs_.extract(key)) {
     listener_.on_change(job.mapped().uid, true);
     in_turns_.erase(job.mapped().uid);
+    backoffs_.remove(job.mapped());
     keep_if_claiming(key, job.mapped());
   }
   if (deleted_jobs_.contains(key)) return;
@@ -590,7 +591,7 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
   const bool may_lose_slots = old == nullptr || (job.is_kai_group() && old->version != job.version);
   if (const auto known = jobs_.find(key); may_lose_slots && known != jobs_.end())
     keep_if_claiming(key, known->second);
-  if (deleted_jobs_.contains(key)) return void(jobs_[key] = std::move(job));
+  if (deleted_jobs_.contains(key)) return void(keep_job(key, std::move(job)));
   const bool progress = old == nullptr || old->completions != job.completions;
   const ingest::WorkloadKind* kind = ingest::find_workload_kind(resource.group, resource.kind);
   const ingest::Owns owns = kind == nullptr ? ingest::Owns::kGangs : kind->owns;
@@ -612,7 +613,16 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
                 ? constrained_job(surroundings(), job, key, object, trim)
                 : trim(""),
             Feed::Urgency::kSoon);
-  listener_.on_change((jobs_[key] = std::move(job)).uid, progress);
+  listener_.on_change(keep_job(key, std::move(job)).uid, progress);
+}
+
+const Job& Mirror::keep_job(const std::string& key, Job job) {
+  Job& kept = jobs_[key];
+  if (kept.backoff != job.backoff && !job.owner_uid.empty())
+    listener_.on_change(job.owner_uid, false);
+  backoffs_.remove(kept);
+  backoffs_.add(kept = std::move(job));
+  return kept;
 }
 
 void Mirror::note_requests(const live::GangPtr& gang, int sign) {

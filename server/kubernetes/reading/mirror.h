@@ -19,6 +19,7 @@
 #include "server/kubernetes/reading/feed.h"
 #include "server/kubernetes/reading/gang_record.h"
 #include "server/kubernetes/reading/job.h"
+#include "server/kubernetes/reading/job_backoffs.h"
 #include "server/kubernetes/reading/kueue_workloads.h"
 #include "server/kubernetes/reading/node_room.h"
 #include "server/kubernetes/reading/old_pods.h"
@@ -166,6 +167,7 @@ class Mirror : public ObjectSink {
     return old_pods_.awaited_by(job, nodes_, runtime_.wall_time());
   }
   const StuckPods& stuck_pods() const { return stuck_pods_; }
+  const JobBackoffs& backoffs() const { return backoffs_; }
   /// Returns Completions::in_turns of the job with that uid.
   bool runs_in_turns(const std::string& uid) const { return in_turns_.contains(uid); }
   /// It does not find those of foreign_pods().
@@ -208,7 +210,7 @@ class Mirror : public ObjectSink {
   void add(Pod& pod);
   void remove(Pod& pod);
   void put_job(const Resource& resource, const Name& name, reader::Value object);
-
+  const Job& keep_job(const std::string& key, Job job);
   void keep_if_claiming(const std::string& key, const Job& job);
   void unfeed(const Resource& resource, const Name& name);
 
@@ -225,6 +227,7 @@ class Mirror : public ObjectSink {
   NodeRoom nodes_;
   OldPods old_pods_;
   StuckPods stuck_pods_;
+  JobBackoffs backoffs_;
   KueueWorkloads workloads_{options_.scheduler_name, feed_,
                             [this](const Name& name) { listener_.on_workload(name); }};
   // By Name::key().

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/capacity/state_hash.h"
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/timestamp.h"
@@ -40,11 +41,27 @@ bool uses_claims(Value spec, const topology::Amounts& request) {
                      [](const auto& each) { return ingest::is_implicit_resource(each.resource); });
 }
 
+/// It leaves out the node to which Tessera has restricted the pod.
+std::uint32_t hash_of_selectors(Value pod, bool is_restricted) {
+  std::string text;
+  for (const char* key : {"nodeSelector", "resourceClaims"}) {
+    if (pod["spec"][key].size() > 0) live::append_json(pod["spec"][key], text);
+  }
+  for (Value term = required_terms(pod).first(); term; term = term.next()) {
+    if (term["matchExpressions"].size() > 0) live::append_json(term["matchExpressions"], text);
+    for (Value rule = term["matchFields"].first(); rule; rule = rule.next()) {
+      if (!is_restricted || rule.next()) live::append_json(rule, text);
+    }
+  }
+  return text.empty() ? 0 : static_cast<std::uint32_t>(core::text_hash(text));
+}
+
 void read_managed(Value object, Pod& pod) {
   const Value annotations = object["metadata"]["annotations"], status = object["status"];
   pod.has_scale_down_hint = static_cast<bool>(annotations[kSafeToEvictAnnotation]);
   pod.native_group = object["spec"]["schedulingGroup"]["podGroupName"].text();
   if (object["spec"]["preemptionPolicy"].text() == "Never") pod.priority = INT64_MIN;
+  pod.selectors = hash_of_selectors(object, !pod.binds && !restricted_node(object).empty());
   pod.may_be_forced = annotations[ingest::annotation::kSafeToForce].text() == "true";
   pod.can_succeed = object["spec"]["restartPolicy"].text() != "Always";
   for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {

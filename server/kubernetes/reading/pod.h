@@ -74,6 +74,8 @@ struct Pod {
   bool rejected = false;   // Its kubelet has failed it at admission.
   bool can_succeed = false;
   bool may_be_forced = false;  // Its annotation allows a deletion by force.
+  /// This is the hash of what its spec asks of the labels and devices of nodes, or 0 if nothing.
+  std::uint32_t selectors = 0;
   bool runs_in_turn = false;  // It got its slot while its Job had more completions than pods.
 
   // Of a managed pod that is not released.

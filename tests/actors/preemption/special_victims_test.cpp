@@ -67,7 +67,7 @@ struct Displacement : OfflinePreemption {
     options.profile.protected_gpus = 12;
     core::Workload& lost = asks("new", 4);
     lost.priority = 0;
-    lost.status.lost_node = true;
+    lost.status.in_repair = true;
   }
 };
 

@@ -125,6 +125,24 @@ std::vector<WaitCase> slot_cases() {
        kEvict,
        kLostNode},
       {"NodeIsGoneForGood", damaged_with(&GangCondition::lost_for_good), 3, kEvict, kLostNode},
+      {"OldPodsMayLetItMoveWhole",
+       {.runs = true,
+        .has_terminating_pods = true,
+        .lacks_slots = true,
+        .tried_moving = true,
+        .lost_for_good = true},
+       600,
+       kEvict,
+       kLostNode},
+      {"BackoffPausesTheWaitForSlots",
+       {.runs = true,
+        .lacks_slots = true,
+        .tried_moving = true,
+        .backoff = 80 * kOneSecond,
+        .awaits_controller = true},
+       680,
+       kEvict,
+       kLostNode},
       {"ProfileEvictsOnFailure", kDamaged, 3, kEvict, kLostNode, evicts},
       {"DegradedNodeIsNotHopeless", damaged_with(&GangCondition::is_only_degraded), 600, kEvict,
        kLostNode, evicts},
@@ -166,6 +184,26 @@ std::vector<WaitCase> pod_cases() {
        300,
        kBackOff,
        "BindTimeout: its restarts have taken too long, and it has no pods"},
+      {"BackoffPausesARestart",
+       {.restarts = true,
+        .lacks_pods = true,
+        .backoff = 80 * kOneSecond,
+        .awaits_controller = true},
+       380,
+       kBackOff,
+       "BindTimeout: its restarts have taken too long, and it has no pods"},
+      {"BackoffKeepsIdleSlots",
+       {.runs = true,
+        .has_idle_slots = true,
+        .backoff = 80 * kOneSecond,
+        .awaits_controller = true},
+       140,
+       kFreeIdleSlots},
+      {"DeadPodHoldsUpTheRestart",
+       {.restarts = true, .lacks_pods = true, .in_repair = true, .has_stuck_pod = true},
+       300,
+       kEvict,
+       "NodeFailures: it has lost a node, and its controller creates no pods"},
       {"RestartAwaitsItsOldPods",
        {.restarts = true, .has_terminating_pods = true, .lacks_pods = true}},
       {"GroupMayBeScaledAway",
@@ -249,6 +287,34 @@ std::vector<StopCase> stop_cases() {
   };
 }
 INSTANTIATE_TEST_SUITE_P(Deadlines, StopRows, testing::ValuesIn(stop_cases()), kCaseName);
+
+TEST(Deadlines, BackoffsUseNoTimeForRestartsButHaveALimitOfTheirOwn) {
+  const GangCondition backs_off{
+      .restarts = true, .lacks_pods = true, .backoff = 200 * kOneSecond, .awaits_controller = true};
+  GangProgress progress;
+  std::int64_t now = kBegin;
+  for (int crashes = 0; crashes < 2; ++crashes) {
+    next_step(backs_off, kWaitLimits, now, progress);
+    now += backs_off.backoff;
+    EXPECT_EQ(next_step(backs_off, kWaitLimits, now, progress).step, GangStep::kGoOn);
+    next_step({.runs = true, .backoff = backs_off.backoff}, kWaitLimits, now, progress);
+  }
+  EXPECT_EQ(progress.restart_time, 0);
+  EXPECT_EQ(progress.backoff_time, 400 * kOneSecond);
+  EXPECT_EQ(next_step(backs_off, kWaitLimits, now, progress).due, now + 3 * kOneSecond);
+  EXPECT_EQ(next_step(backs_off, kWaitLimits, now + 3 * kOneSecond, progress).step,
+            GangStep::kBackOff);
+}
+
+TEST(Deadlines, AFurtherFailureBeginsTheBackoffAnew) {
+  GangCondition gang{
+      .restarts = true, .lacks_pods = true, .backoff = 80 * kOneSecond, .awaits_controller = true};
+  GangProgress progress;
+  next_step(gang, kWaitLimits, kBegin, progress);
+  gang.has_failed_again = true;
+  EXPECT_EQ(next_step(gang, kWaitLimits, kBegin + 50 * kOneSecond, progress).due,
+            kBegin + (50 + 80 + 300) * kOneSecond);
+}
 
 TEST(Deadlines, ARequestedStopIsNeverCancelled) {
   const StopCondition gang{.stops = true, .stop_is_blocked = true, .stop_is_requested = true};

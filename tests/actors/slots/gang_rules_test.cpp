@@ -99,6 +99,26 @@ TEST_F(OpenSlot, ALargerPodHasChangedOnAnyNode) {
   EXPECT_FALSE(has_changed_pod(view, view.slots[0]));
 }
 
+TEST_F(OpenSlot, ANodeThatThePodsSelectedBeforeHasLostALabel) {
+  select_other_nodes();
+  view.same_selectors = {true};
+  EXPECT_EQ(cause(), OpenCause::kDegradedNode);
+  EXPECT_FALSE(has_changed_pod(view, slot()));
+  view.same_selectors = {false};
+  EXPECT_EQ(cause(), OpenCause::kChangedPod);
+}
+
+TEST_F(OpenSlot, ANodeThatHasLeftItsFlavorIsDegraded) {
+  view.flavors[0].node_selector.emplace_back(topology::AskedText("pool"), topology::AskedText("x"));
+  EXPECT_EQ(cause(), OpenCause::kDegradedNode);
+}
+
+TEST_F(OpenSlot, ARankThatRunsAgainHasNotLostTheNodeOfItsNeighbor) {
+  view.slots[1].charged = charge_for({});
+  node_b().taints = {test::taint("nvidia.com/gpu", "present")};
+  EXPECT_EQ(cause(), OpenCause::kNoRoom);
+}
+
 TEST_F(OpenSlot, ARankThatRunsAgainHasNotChanged) {
   view.slots[1].charged = charge_for({});
   select_other_nodes();

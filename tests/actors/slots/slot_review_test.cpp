@@ -94,6 +94,55 @@ TEST_F(PodSteps, APodAwaitsAHostIfItsNodeIsBroken) {
   EXPECT_EQ(review.awaited_by_pods, (decltype(review.awaited_by_pods){{0, 1}}));
 }
 
+/// The ranks 2 and 3 form a second slice on "c" and "d", whose first node is broken.
+struct RestartingSlice : PodSteps {
+  RestartingSlice() {
+    solver::PodSet& pods = workload.gang.pod_sets[0];
+    pods.count = 4;
+    pods.topology.layers.push_back({Symbol("rack"), 2});
+    for (const char* host : {"c", "d"}) {
+      nodes[Symbol(host)] = {Symbol(host), "", {}, {}, true, false, gpus(4), gpus(4)};
+      view.slots.push_back({0, std::ssize(view.slots), Symbol(host), charge_for(shape_of(4))});
+    }
+    nodes.at(Symbol("c")).ready = false;
+    view.restarts_slices = true;
+  }
+};
+
+TEST_F(RestartingSlice, StartsNoPodAndMayMoveAsAWhole) {
+  add_pod(3, State::kWaiting);
+  EXPECT_EQ(last_step(), PodStep::kAwaitSlice);
+  EXPECT_EQ(review.stopped, (decltype(review.stopped){{0, 3}}));
+  add_pod(1, State::kWaiting);
+  EXPECT_EQ(last_step(), PodStep::kRelease);
+}
+
+TEST_F(RestartingSlice, StaysWhileAnOldPodTerminates) {
+  add_pod(3, State::kTerminating, "d");
+  last_step();
+  EXPECT_TRUE(review.stopped.empty());
+}
+
+TEST_F(RestartingSlice, StaysWhileOneOfItsPodsRuns) {
+  add_pod(3, State::kReleased, "d");
+  last_step();
+  EXPECT_TRUE(review.stopped.empty());
+}
+
+TEST_F(PodSteps, TheFirstPodThatReturnsOpensTheSlotsThatTheOthersWillRefuse) {
+  PodShape selective = shape_of(4);
+  selective.filter.node_selector.emplace_back(topology::AskedText("health"),
+                                              topology::AskedText("ok"));
+  nodes.at(Symbol("a")).labels = topology::Labels({std::pair(Symbol("health"), Symbol("ok"))});
+  view.pods.clear();
+  add_pod(0, State::kWaiting).shape = std::make_shared<PodShape>(selective);
+  last_step();
+  EXPECT_FALSE(is_second_slot_open());
+  view.same_selectors = {true};
+  last_step();
+  EXPECT_TRUE(is_second_slot_open());
+}
+
 TEST_F(PodSteps, AFurtherRankAwaitsASlot) {
   workload.gang.pod_sets[0].count = 3;
   add_pod(2, State::kWaiting);

@@ -180,7 +180,7 @@ TEST_P(Recovery, SurvivesARestartAndDisplacesOnlySmallerGangs) {
   restart();
   write(node_yaml(0));
   EXPECT_EQ(nodes("job-long") + "| " + nodes("job-peer"), "n0 n1 n2 n3 | n4 n5 n6 n7 ");
-  EXPECT_FALSE(gang("job-long")->lost_node);
+  EXPECT_FALSE(gang("job-long")->in_repair);
 }
 
 TEST_P(Recovery, EndsWhenTheJobIsResubmitted) {
