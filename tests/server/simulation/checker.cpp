@@ -8,6 +8,7 @@ namespace {
 
 constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
     kNodeChangedLately{"node of a release", "it has changed within the lag", 0.5},
+    kMayForce{"pod that is ended by force", "it allows that, and is overdue on a dead node"},
     kOnItsRank{"rank of a release", "the pod gets the node of its rank"},
     kInOneRack{"rack of a release", "it is that of the other pods"},
     kRackChanged{"rack of a release", "a node of this admission has got another rack label", 0.5},
@@ -73,6 +74,18 @@ void Checker::follow(const std::string& resource, const Json& before, const Json
   if (resource != "pods") return;
   if (after.is_null()) charged_.erase(name_of(before));
   if (!before.is_null() && node_of(before).empty() && !node_of(after).empty()) check_release(after);
+  const bool ends = !before.is_null() && !has_ended(before) && has_ended(after);
+  if (ends && network_.serves_replica) check_force(before);
+}
+
+void Checker::check_force(const Json& pod) {
+  const std::string latest = timestamp(network_.loop.wall_time() - 60 * kSecond);
+  const bool is_due = is_terminating(pod) &&
+                      text(pod, {"metadata", "deletionTimestamp"}) <= latest &&
+                      past_.node(node_of(pod)).unreachable >= network_.lag.horizon();
+  if (allows_force_ && is_due && text(pod, {"metadata", "annotations", kForceAnnotation}) == "true")
+    return network_.pass(kMayForce);
+  report(3, name_of(pod) + " is ended by force");
 }
 
 /// What a deposed leader writes does not count, because its successor may never read it.
@@ -111,12 +124,16 @@ void Checker::check_release(const Json& pod) {
   if (!gang.nodes.contains(node)) report(1, what + " has no recorded admission");
   if (used.by_node[node] > kGpusPerNode) report(1, what + " overbooks the node");
   check_node(node, used.by_node[node], pod, what);
-  if (!past_.may_use(pod, server_.get("nodes", node)))
-    report(1, what + " breaks its node selector or volume");
+  Json as_known = server_.get("nodes", node);
+  if (!as_known.is_null() && past_.node(node).changed >= network_.lag.horizon())
+    as_known["metadata"]["labels"][kHealthLabel] = "ok";  // check_node() counts this case.
+  if (!past_.may_use(pod, as_known)) report(1, what + " breaks its node selector or volume");
   const bool has_quota = free_quota(gang.queue, used) >= 0;
   network_.pass(has_quota ? kWithinQuota : kQueuesCameLate);
   if (checks_quota_ && !has_quota) report(2, what + " exceeds the quota of " + gang.queue);
   const Json& owner = workloads_.owner(owner_of(pod));
+  if (text(owner, {"metadata", "ownerReferences", "kind"}) == "JobSet")
+    return;  // TrayFailures checks its racks.
   if (!owner.is_null() && !is_deployment(owner)) check_siblings(pod, what, gang);
   if (!leaf_of(pod).empty()) check_replica(pod, what, gang);
   check_rank(pod, what, gang);
@@ -207,10 +224,11 @@ void Checker::check_node(const std::string& name, std::int64_t gpus, const Json&
     return std::any_of(tolerations.begin(), tolerations.end(),
                        [&](const Json& each) { return each["key"] == taint["key"]; });
   });
-  if (is_open_to(node, pod) && tolerates && gpus <= number(node, {"status", "allocatable", kGpu}))
+  if (is_open_to(node, pod) && tolerates && past_.may_use(pod, node) &&
+      gpus <= number(node, {"status", "allocatable", kGpu}))
     return network_.pass(kNodeFits);
   if (past_.node(name).changed >= network_.lag.horizon()) return network_.pass(kNodeChangedLately);
-  report(1, what + " ignores the GPUs, the cordon or a taint of the node");
+  report(1, what + " ignores the GPUs, the cordon, a label or a taint of the node");
 }
 
 void Checker::check_siblings(const Json& pod, const std::string& what, const Recorded& gang) {

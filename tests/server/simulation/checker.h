@@ -23,6 +23,8 @@ class Checker {
   }
   /// The replicas have this value of `replacement.protectedGpus`.
   void allow_displacement(std::int64_t protected_gpus) { past_.set_protected_gpus(protected_gpus); }
+  /// The replicas have kubernetes.forceDeleteStuckPods.
+  void allow_force() { allows_force_ = true; }
   /// From now on it checks guarantee 8.
   void check_repairs() { repairs_.emplace(network_, workloads_, past_); }
   /// From now on it checks guarantee 9.
@@ -75,6 +77,7 @@ class Checker {
   void note_record(const Json& gang);
   void check_node(const std::string& name, std::int64_t gpus, const Json& pod,
                   const std::string& what);
+  void check_force(const Json& pod);
   void check_release(const Json& pod);
   void check_rank(const Json& pod, const std::string& what, const Recorded& gang);
   void check_place(const Json& pod, const std::string& what);
@@ -107,7 +110,7 @@ class Checker {
   std::set<std::string> changed_nodes_;  // They have changed their rack, or were deleted.
   std::map<std::string, Json> queues_;   // The quota of a deleted queue still counts.
   std::map<std::string, Json> groups_;   // Each PodGroup has all subgroups that it has ever had.
-  bool checks_quota_ = true;
+  bool checks_quota_ = true, allows_force_ = false;
 };
 
 }  // namespace tessera::simulation

@@ -110,6 +110,10 @@ void ClusterPast::note_node(const Json& before, const Json& after) {
   if (!after.is_null()) past.rack = rack_of(after);
   note(past.drained, after.is_null() || field(after, {"spec", "unschedulable"}) == true);
   note(past.unhealthy, !is_healthy(after));
+  const Json& taints = field(after, {"spec", "taints"});
+  note(past.unreachable, std::any_of(taints.begin(), taints.end(), [](const Json& each) {
+         return each["key"] == kUnreachableTaint;
+       }));
   if (before.is_null() == after.is_null()) return;
   for (const auto& [name, each] : by_workload_) note_workload(name);
 }
@@ -121,6 +125,8 @@ void ClusterPast::note_pod(const Json& before, const Json& after) {
   if (from != to) by_node_[from].usage_changed = by_node_[to].usage_changed = loop_.now();
   if (!is_terminating(before) && is_terminating(after)) terminated_[name_of(after)] = loop_.now();
   if (before.is_null()) by_workload_[app].created_pod = loop_.now();
+  if (!before.is_null() && !has_ended(before) && !is_live(after))
+    by_workload_[app].missed_pod = loop_.now();
   if (from.empty() && !to.empty()) by_workload_[app].started_pod = loop_.now();
   // A Workload of Kueue is admitted without its pods.
   const bool depends_on_pods = server_.get("workloads", app).is_null();
@@ -139,6 +145,7 @@ void ClusterPast::note_gang(const Json& before, const Json& after) {
     if (std::count(held.begin(), held.end(), node) > std::count(old.begin(), old.end(), node))
       got_slot_[app_of_gang(after) + "/" + node] = loop_.now();
   }
+  if (held.size() > old.size()) by_workload_[app_of_gang(after)].missed_pod = loop_.now();
   for (const auto part : {admission_of, promise_of}) {
     if (part(before) == part(after)) continue;
     for (const Json* gang : {&before, &after}) {
@@ -254,6 +261,19 @@ void ClusterPast::note_terms(WorkloadPast& past, const Json& owner, const Json& 
   past.queues.insert(text(owner, {"metadata", "labels", kQueueLabel}));
 }
 
+bool ClusterPast::may_back_off(const std::string& name) {
+  const std::int64_t backoff = workloads_.longest_backoff(name);
+  if (backoff == 0) return false;
+  std::int64_t live = 0, since = by_workload_[name].missed_pod;
+  for (const std::string& each : workloads_.pods_of(name)) {
+    const Json& pod = server_.get("pods", each);
+    live += is_live(pod) ? 1 : 0;
+    // A pod that stays Terminating counts as gone after its grace period.
+    if (is_terminating(pod)) since = std::max(since, terminated_[each] + 20 * kSecond);
+  }
+  return live < wanted_pods(workloads_.owner(name)) && network_.lag.horizon() < since + backoff;
+}
+
 std::int64_t ClusterPast::running(const std::string& name) {
   const std::set<std::string> pods = workloads_.pods_of(name);
   return std::count_if(pods.begin(), pods.end(), [&](const std::string& each) {
@@ -265,7 +285,8 @@ std::int64_t ClusterPast::running(const std::string& name) {
 bool ClusterPast::may_use(const Json& pod, const Json& node) {
   const std::string& claim = text(pod, {"spec", "volumes", "persistentVolumeClaim", "claimName"});
   if (node.is_null()) return true;
-  const bool is_of_other_queues = pool_of(node) == "cpu" || pool_of(node) == "lab";
+  const bool is_of_other_queues =
+      (pool_of(node) == "cpu" && gpus_of(pod) > 0) || pool_of(node) == "lab";
   if (is_of_other_queues && text(pod, {"spec", "nodeSelector", "pool"}).empty()) return false;
   for (const auto& [label, value] : field(pod, {"spec", "nodeSelector"}).items()) {
     if (field(node, {"metadata", "labels", label}) != value) return false;

@@ -37,7 +37,8 @@ struct WorkloadPast {
   std::int64_t waited = kNever, started_pod = kNever, suspended = kNever, inactive = kNever;
   std::int64_t waited_since = kNever;  // Its latest wait began at this time.
   std::int64_t created_pod = kNever;
-  std::int64_t had_pods = kNever;  // Enough of its pods existed for its minimum size.
+  std::int64_t missed_pod = kNever;  // A pod was deleted or ended, or the Gang got a further slot.
+  std::int64_t had_pods = kNever;    // Enough of its pods existed for its minimum size.
   std::int64_t incomplete = kNever, incomplete_since = kNever;
   std::int64_t lost_node = kNever;  // A slot was on a broken node, and it was not whole since.
   /// The GPUs of its minimum size were never below the first, and never above the second.
@@ -46,7 +47,7 @@ struct WorkloadPast {
 
 struct NodePast {
   std::int64_t changed = kNever, usage_changed = kNever;
-  std::int64_t unhealthy = kNever, relabeled = kNever;
+  std::int64_t unhealthy = kNever, unreachable = kNever, relabeled = kNever;
   std::string rack;               // A deleted node keeps it.
   std::int64_t drained = kNever;  // It was cordoned or deleted.
   std::int64_t guarded = kNever;  // It had an idle check that a budget covers.
@@ -78,6 +79,8 @@ class ClusterPast {
   std::int64_t protected_gpus() const { return protected_gpus_; }
   /// Returns true if the first workload may have had the right to displace the second since then.
   bool may_displace(const WorkloadPast& gang, const WorkloadPast& victim, std::int64_t since) const;
+  /// Returns true if the Job lacks a pod, and a real controller may still be waiting to create it.
+  bool may_back_off(const std::string& name);
   /// Counts the running pods of a workload whose nodes exist.
   std::int64_t running(const std::string& name);
   /// Returns the racks of those pods that have this part_of().

@@ -33,10 +33,28 @@ void Controllers::queue(const std::string& name, std::int64_t delay) {
 
 void Controllers::set_gpus(const std::string& node, std::int64_t gpus) {
   server_.patch("nodes", node, {{"status", {{"allocatable", {{kGpu, std::to_string(gpus)}}}}}});
+  if (gpus < kGpusPerNode) fail_pods(node);
+}
+
+void Controllers::fail_pods(const std::string& node) {
   for (const std::string& pod : pods_on(node)) {
-    if (gpus < kGpusPerNode && is_running(server_.get("pods", pod)))
+    if (is_running(server_.get("pods", pod)))
       server_.patch("pods", pod, {{"status", {{"phase", "Failed"}, {"conditions", nullptr}}}});
   }
+}
+
+void Controllers::set_health_label(const std::string& node, bool is_healthy) {
+  server_.patch("nodes", node,
+                {{"metadata", {{"labels", {{kHealthLabel, is_healthy ? "ok" : "no"}}}}}});
+  if (!is_healthy && !is_dead(node)) fail_pods(node);
+}
+
+void Controllers::set_hardware_condition(const std::string& node, bool works) {
+  Json change;
+  change["status"]["conditions"] = {
+      condition_of(server_.get("nodes", node), "Ready"),
+      {{"type", kHardwareCondition}, {"status", works ? "True" : "False"}}};
+  server_.patch("nodes", node, change);
 }
 
 void Controllers::drain(const std::string& node) {
@@ -151,10 +169,7 @@ void Controllers::set_rejecting(const std::string& node, bool rejects) {
 void Controllers::reboot(const std::string& name, std::int64_t duration) {
   dead_nodes_.insert(name);
   set_ready(name, false);
-  for (const std::string& pod : pods_on(name)) {
-    if (is_running(server_.get("pods", pod)))
-      server_.patch("pods", pod, {{"status", {{"phase", "Failed"}, {"conditions", nullptr}}}});
-  }
+  fail_pods(name);
   loop_.after(duration, [=, this] { repair_node(name); });
 }
 

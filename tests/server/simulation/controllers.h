@@ -30,6 +30,11 @@ class Controllers {
   bool is_dead(const std::string& node) const { return dead_nodes_.contains(node); }
   /// The node offers this many GPUs from now on. If they are fewer, its pods fail.
   void set_gpus(const std::string& node, std::int64_t gpus);
+  /// The pods of a node that loses its label of health fail.
+  void set_health_label(const std::string& node, bool is_healthy);
+  /// Sets kHardwareCondition, beside the condition Ready.
+  void set_hardware_condition(const std::string& node, bool works);
+  void fail_pods(const std::string& node);
   /// Cordons the node, and evicts its pods as their budgets allow until it is uncordoned.
   void drain(const std::string& node);
   /// kube-scheduler binds nothing to such a node, for a reason that Tessera cannot see.

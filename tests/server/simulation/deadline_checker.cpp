@@ -53,6 +53,8 @@ DeadlineChecker::Pods DeadlineChecker::pods_of(const Json& gang) {
     const bool is_own = name == owner_of(gang) || owner_of(pod) == owner_of(gang);
     if (!is_own) continue;
     pods.terminating += is_terminating(pod) ? 1 : 0;
+    const std::string overdue = timestamp(network_.loop.wall_time() - 11 * kSecond);
+    pods.leaving += text(pod, {"metadata", "deletionTimestamp"}) > overdue ? 1 : 0;
     if (!is_live(pod)) continue;
     ++pods.live;
     if (node_of(pod).empty()) continue;
@@ -83,7 +85,7 @@ void DeadlineChecker::check(const std::string& gang, const Row& row, Wait& wait)
   // A Gang records a wait a few seconds late, so a new leader may begin a short one again.
   const bool may_be_forgotten = network_.lag.is_raised() && wait.time <= kSlack;
   if (!row.applies || wait.mark != row.mark || may_be_forgotten) wait = {0, row.mark};
-  if (!row.applies || network_.lag.is_raised()) return;
+  if (!row.applies || row.is_paused || network_.lag.is_raised()) return;
   wait.time += kSecond;
   const std::int64_t nearly_due = std::max(kSecond, row.limit - 2 * kSecond);
   if (wait.time >= nearly_due && wait.time < nearly_due + kSecond)
@@ -109,16 +111,17 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_start(const Json& gan
     const Json& pod = server_.get("pods", name);
     if (is_live(pod) && std::count(hosts.begin(), hosts.end(), node_of(pod)) > 0) checks += name;
   }
+  const bool backs_off = past_.may_back_off(owner_of(gang));
   const bool can_start = is_job && pods.released == 0 && pods.live >= std::ssize(hosts) &&
                          pods.live > 0 && pods.terminating == 0 &&
                          open_slots(slots_of(admission_of(gang))) == 0;
   return {
       {"it has not run yet, and too few pods exist",
        awaits_pods && !own.had_released_pod && pods.live < least_pods(owner), kBindTimeout,
-       std::to_string(pods.live)},
+       std::to_string(pods.live), backs_off && gang["status"].contains("lostNode")},
       {"it runs with its minimum, and some pods do not appear",
        awaits_pods && is_elastic && pods.running >= least_pods(owner) && pods.running == pods.live,
-       kBindTimeout, std::to_string(pods.live) + " of " + std::to_string(hosts.size())},
+       kBindTimeout, std::to_string(pods.live) + " of " + std::to_string(hosts.size()), backs_off},
       {"a released pod is not bound",
        is_admitted(gang) && !owner.is_null() && pods.bound < pods.released && !keeps_added_pod &&
            !network_.denies_releases,
@@ -161,10 +164,10 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_damage(const Json& ga
       may_be_evicted && !field(group, {"spec", "subGroups"}).is_null() && grace >= 0;
   return {
       {"it is below its minimum, and a slot cannot move", lacks_slots, kMaxWait,
-       std::to_string(own.repairs)},
+       std::to_string(own.repairs), past_.may_back_off(name)},
       {"it is below its minimum, and a node is deleted",
-       lacks_slots && has_deleted_node && pods.live >= std::ssize(slots), 3 * kSecond,
-       std::to_string(own.repairs)},
+       lacks_slots && has_deleted_node && pods.live >= std::ssize(slots) && pods.leaving == 0,
+       3 * kSecond, std::to_string(own.repairs)},
       {"an optional subgroup is below its minimum", is_tree && has_broken_replica(pods),
        grace > 0 ? grace : kMaxWait, pods.released_uids},
       {"a PodGroup is below its minimum", is_tree && has_lost_pods, grace > 0 ? grace : kMaxWait,

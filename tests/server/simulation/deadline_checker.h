@@ -19,13 +19,15 @@ class DeadlineChecker {
   /// The pods of one Gang.
   struct Pods {
     std::int64_t live = 0, released = 0, bound = 0, running = 0, ready = 0, terminating = 0;
+    std::int64_t leaving = 0;  // These terminate, and are not overdue yet.
     std::string released_uids = {};
   };
   struct Row {
     std::string_view state;
     bool applies = false;
     std::int64_t limit = 0;
-    std::string mark = {};  // The wait begins again when this changes.
+    std::string mark = {};   // The wait begins again when this changes.
+    bool is_paused = false;  // The controller may be backing off.
   };
   struct Wait {
     std::int64_t time = 0;  // It does not include the time of faults.

@@ -36,6 +36,7 @@ class History : public Cluster {
     calm_ = third == 0;
     sound_network_ = third <= 1;
     checker.allow_displacement(options_.protected_gpus);
+    if (options_.settings.force_delete_stuck_pods) checker.allow_force();
     checker.check_stops();
     checker.check_repairs();
     checker.check_restarts();
@@ -137,6 +138,7 @@ class History : public Cluster {
     if (seed_ % 7 < (is_long_ ? 5 : 2) && options_.open_slots == "Preempt")
       options_.protected_gpus = kGpusPerNode * (seed_ % 28 == 0 ? 3 : 2);
     options_.settings.reclaim_ignores_budgets = loop.percent(30);
+    options_.settings.force_delete_stuck_pods = loop.percent(50);
     options_.settings.lease_duration = loop.one_of<std::int64_t>({5, 15}) * kSecond;
     options_.settings.bind_timeout =
         network.bug == PlantedBug::kNoDeadline ? 1'000'000 * kSecond : kBindTimeout;
@@ -394,10 +396,10 @@ class History : public Cluster {
 
   void harm_node(const std::vector<std::string>& among) {
     const std::string node = loop.one_of(among);
-    const auto harm =
-        loop.one_of<std::string>({"a cordon", "a drain", "a failed GPU", "another rack",
-                                  "refused bindings", "a new registration", "rejected pods",
-                                  "a reboot", "a reboot", "a reboot", "death", "death", "death"});
+    const auto harm = loop.one_of<std::string>(
+        {"a cordon", "a drain", "a failed GPU", "another rack", "refused bindings",
+         "a new registration", "rejected pods", "a lost label", "a reboot", "a reboot", "a reboot",
+         "death", "death", "death"});
     network.note("node " + node + " suffers " + harm);
     if (is_long_) loop.after(loop.between(10 * kSecond, 2 * kMaxWait), [=, this] { mend(node); });
     if (harm == "a cordon") server.patch("nodes", node, {{"spec", {{"unschedulable", true}}}});
@@ -411,6 +413,7 @@ class History : public Cluster {
     }
     if (harm == "a drain") controllers.drain(node);
     if (harm == "a failed GPU") controllers.set_gpus(node, kGpusPerNode - 1);
+    if (harm == "a lost label") controllers.set_health_label(node, false);
     if (harm == "another rack")
       server.patch("nodes", node, {{"metadata", {{"labels", {{kRackLabel, "other"}}}}}});
     if (harm == "refused bindings") controllers.set_unbindable(node, true);
@@ -430,6 +433,7 @@ class History : public Cluster {
     if (server.get("nodes", node).is_null() || resting_) return;
     controllers.set_unbindable(node, false);
     controllers.set_gpus(node, kGpusPerNode);
+    controllers.set_health_label(node, true);
     controllers.repair_node(node);
     server.patch("nodes", node, {{"spec", {{"unschedulable", nullptr}}}});
   }
@@ -527,6 +531,7 @@ class History : public Cluster {
     }
     run(45);  // Late requests arrive, and pauses end.
     for (int period = 0; period < kMostPeriods; ++period) {
+      while (workloads.is_any_backing_off()) run(kPeriodSeconds);
       const std::int64_t before = network.activity();
       run(kPeriodSeconds);
       const bool still_lists = network.lag.was_raised_since(loop.now() - kPeriodSeconds * kSecond);

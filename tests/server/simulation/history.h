@@ -29,5 +29,7 @@ Outcome run_delegated_history(std::uint64_t seed);
 Outcome run_provisioning_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
 /// Plays a history in which a team asks for its own racks, after others have kept them busy.
 Outcome run_reclaim_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
+/// Plays a history in which the trays of a long Job or JobSet fail as real ones do.
+Outcome run_tray_history(std::uint64_t seed);
 
 }  // namespace tessera::simulation

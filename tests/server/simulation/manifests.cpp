@@ -74,7 +74,7 @@ bool is_ready(const Json& pod) { return is_running(pod) && is_true(pod, "Ready")
 
 std::int64_t nominal_gpus(const Json& queue) {
   const Json& flavors = field(queue, {"spec", "resourceGroups", "flavors"});
-  return flavors.empty() ? 0 : number(flavors.back(), {"resources", "nominalQuota"});
+  return flavors.empty() ? 0 : number(flavors.back()["resources"].back(), {"nominalQuota"});
 }
 
 bool is_usable(const Json& node) {
@@ -98,6 +98,7 @@ std::string node_of(const Json& pod) {
 bool is_healthy(const Json& node) {
   const Json& taints = field(node, {"spec", "taints"});
   return is_usable(node) && number(node, {"status", "allocatable", kGpu}) == kGpusPerNode &&
+         text(node, {"metadata", "labels", kHealthLabel}) == "ok" &&
          std::none_of(taints.begin(), taints.end(),
                       [](const Json& each) { return each["effect"] == "NoExecute"; });
 }
@@ -172,11 +173,20 @@ bool is_open_to(const Json& node, const Json& pod) {
 
 Json named(const std::string& name) { return {{"metadata", {{"name", name}}}}; }
 
+Json reference_to(const Json& owner) {
+  return Json::array({{{"apiVersion", owner["apiVersion"]},
+                       {"kind", owner["kind"]},
+                       {"name", name_of(owner)},
+                       {"uid", owner["metadata"]["uid"]},
+                       {"controller", true}}});
+}
+
 Json node_manifest(const std::string& name, const std::string& rack, const std::string& pool) {
   Json node = named(name);
   node["metadata"]["labels"] = {
       {"kubernetes.io/hostname", name}, {kRackLabel, rack}, {"pool", pool}, {"zone", rack}};
   node["metadata"]["labels"][kParityLabel] = std::to_string(name.back() % 2);
+  node["metadata"]["labels"][kHealthLabel] = "ok";
   node["status"]["allocatable"] = {
       {"cpu", "144"}, {"pods", "110"}, {kGpu, std::to_string(kGpusPerNode)}};
   node["status"]["conditions"][0] = {{"type", "Ready"}, {"status", "True"}};

@@ -18,6 +18,10 @@ inline constexpr const char* kIndexLabel = "batch.kubernetes.io/job-completion-i
 inline constexpr const char* kUnreachableTaint = "node.kubernetes.io/unreachable";
 /// Its value is 0 or 1, by the number of the node in its rack.
 inline constexpr const char* kParityLabel = "parity";
+/// Its value is "ok" on a healthy node, and some pods select that.
+inline constexpr const char* kHealthLabel = "health";
+inline constexpr const char* kHardwareCondition = "AcceleratedHardwareReady";
+inline constexpr const char* kForceAnnotation = "kueue.x-k8s.io/safe-to-forcefully-delete";
 inline constexpr const char* kSliceAnnotation = "kueue.x-k8s.io/podset-slice-size";
 inline constexpr std::int64_t kGpusPerNode = 4;
 
@@ -78,7 +82,8 @@ inline bool is_live(const Json& pod) {
 bool is_usable(const Json& node);
 /// Adds the toleration of the admission plugin ExtendedResourceToleration.
 void tolerate_gpu_nodes(Json& pod);
-/// Returns true if the node is usable, has all its GPUs, and has no taint that evicts pods.
+/// Returns true if the node is usable, has all its GPUs and its label of health, and has no taint
+/// that evicts pods.
 bool is_healthy(const Json& node);
 /// Takes a pod or a template.
 std::int64_t gpus_of(const Json& pod);
@@ -149,6 +154,8 @@ void tolerate_cordon(Json& pod);
 bool is_open_to(const Json& node, const Json& pod);
 
 Json named(const std::string& name);
+/// Returns the ownerReferences of an object that this one controls.
+Json reference_to(const Json& owner);
 Json node_manifest(const std::string& name, const std::string& rack,
                    const std::string& pool = "gpu");
 Json job_manifest(const JobSpec& job);

@@ -11,6 +11,7 @@ namespace {
 constexpr std::string_view kEndOfRestart = "admission that ends during a restart",
                            kReturn = "stopped Job that can have nodes";
 constexpr Verdict kTimeIsUp{kEndOfRestart, "it has lacked pods for maxWait"},
+    kBackoffsAreUp{kEndOfRestart, "its controller has backed off for maxWait and a minute"},
     kDrained{kEndOfRestart, "one of its nodes is drained or deleted"},
     kNoRestart{kEndOfRestart, "it is preempted, held or denied"},
     kCannotStart{kEndOfRestart, "one of its present nodes takes no pod, or has left its rack", 15},
@@ -20,6 +21,8 @@ constexpr Verdict kTimeIsUp{kEndOfRestart, "it has lacked pods for maxWait"},
 
 /// The leader needs this long to free a rack and start a gang there.
 constexpr std::int64_t kReturnTime = kLongestStop + 5 * kSecond;
+
+constexpr std::int64_t kTimeForBackoffs = kMaxWait + 60 * kSecond, kLongestBackoff = 600 * kSecond;
 
 const std::string& queue_of(const Json& job) {
   return text(job, {"metadata", "labels", kQueueLabel});
@@ -80,10 +83,14 @@ void RestartChecker::note_admitted(const Json& job, const Json& gang, Run& run) 
   // A new leader does not know that a restart has ended if the next one has already begun.
   const bool may_seem_incomplete = network_.lag.is_raised() && run.incomplete_time > 0 &&
                                    run.whole_since >= network_.lag.horizon() - Lag::kUsual;
-  if (!is_whole || may_seem_incomplete) run.incomplete_time += kSecond;
+  const bool backs_off =
+      workloads_.creates_from(name_of(job)) > loop_.now() && !network_.lag.is_raised();
+  if ((!is_whole && !backs_off) || may_seem_incomplete) run.incomplete_time += kSecond;
+  const bool may_back_off = past_.may_back_off(name_of(job));
+  if (may_back_off) run.backoff_time += kSecond;
   // The Gang records its times a few seconds late, so a new leader may count less.
   if (network_.lag.is_raised() || run.whole_since < loop_.now() - kMaxWait + 5 * kSecond)
-    run.empty_time = 0;
+    run.empty_time = run.paused_time = 0;
   const std::set<std::string> pods = workloads_.pods_of(name_of(job));
   const bool is_empty = std::none_of(pods.begin(), pods.end(), [&](const std::string& pod) {
     return !node_of(server_.get("pods", pod)).empty();
@@ -93,8 +100,10 @@ void RestartChecker::note_admitted(const Json& job, const Json& gang, Run& run) 
     if (!node_of(pod).empty() && text(pod, {"spec", "nodeName"}).empty())
       run.had_unbound = loop_.now();
   }
-  if (run.was_whole && is_empty && !awaits_victims(gang)) run.empty_time += kSecond;
-  if (run.empty_time > kMaxWait + 15 * kSecond)
+  if (run.was_whole && is_empty && !awaits_victims(gang))
+    (may_back_off ? run.paused_time : run.empty_time) += kSecond;
+  if (run.empty_time > kMaxWait + 15 * kSecond ||
+      run.paused_time > kTimeForBackoffs + kLongestBackoff + kMaxWait)
     network_.report(9,
                     name_of(job) + " keeps its nodes, although its restarts have used up maxWait");
 }
@@ -114,7 +123,10 @@ void RestartChecker::follow(const std::string& resource, const Json& before, con
   const bool restarts = run.was_whole && past_.running(found->first) == 0 &&
                         runs_all_ranks_together(server_.get("jobs", found->first));
   if (restarts && text(after, {"status", "phase"}) == "Evicting") check_end(before, after, run);
-  run = {.stopped = run.stopped, .left = loop_.now()};
+  run = {
+      .stopped = run.stopped,
+      .left = loop_.now(),
+      .was_evicted_for_node = run.was_whole && text(after, {"status", "reason"}) == "NodeFailures"};
 }
 
 void RestartChecker::check_end(const Json& before, const Json& after, const Run& run) {
@@ -138,6 +150,9 @@ void RestartChecker::check_end(const Json& before, const Json& after, const Run&
   if (!is_for_failure) return network_.pass(kNoRestart);
   // This checker looks only once a second, and a Gang records times in whole seconds.
   if (run.incomplete_time + 5 * kSecond >= kMaxWait) return network_.pass(kTimeIsUp);
+  const bool has_used_up_backoffs = run.backoff_time + 5 * kSecond >= kTimeForBackoffs,
+             has_just_failed = past_.workload(name).missed_pod >= horizon - kLongestStop;
+  if (has_used_up_backoffs && has_just_failed) return network_.pass(kBackoffsAreUp);
   if (any_node([&](const auto& each) { return past_.node(each).drained >= horizon; }))
     return network_.pass(kDrained);
   if (is_unbindable || is_relabeled) return network_.pass(kCannotStart);
@@ -148,8 +163,8 @@ void RestartChecker::check_end(const Json& before, const Json& after, const Run&
 void RestartChecker::check_return(const Json& job, const Json& gang, Run& run) {
   const std::string& reason = text(gang, {"status", "reason"});
   // A fault or a backoff of its controller delays the Job, and does not end the check.
-  const bool is_delayed = network_.lag.is_raised() || network_.denies_releases ||
-                          workloads_.creates_from(name_of(job)) > loop_.now();
+  const bool is_delayed =
+      network_.lag.is_raised() || network_.denies_releases || workloads_.is_pausing(name_of(job));
   if (is_delayed && run.stopped != kStill) {
     if (run.due != kStill) run.due = std::max(run.due + kSecond, loop_.now() + kReturnTime);
     return;
@@ -213,13 +228,15 @@ std::optional<std::int64_t> RestartChecker::time_to_return(const Json& job, cons
     if (past_.has_own_quota(queue_of(job), wanted_pods(job) * kGpusPerNode, charged))
       time = kReturnTime;
   }
-  // Only a victim that was there before the Job lost its admission can make it patient.
+  // Only a victim that was there before the Job lost its admission can make it patient. A Job
+  // that has lost a node is never patient.
   const auto is_older = [&](const auto& each) {
     const Json& gang = server_.get("gangs", each.first);
     return is_admitted(gang) && owner_of(gang) != name_of(job) && run.left != kStill &&
            each.second < run.left;
   };
-  if (time && std::any_of(admitted_at_.begin(), admitted_at_.end(), is_older))
+  if (time && !run.was_evicted_for_node &&
+      std::any_of(admitted_at_.begin(), admitted_at_.end(), is_older))
     *time += kMaxPatience;
   return time;
 }

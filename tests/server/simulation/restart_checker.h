@@ -22,9 +22,12 @@ class RestartChecker {
     // These are about its present admission.
     std::int64_t whole_since = kStill;
     bool was_whole = false;
-    std::int64_t incomplete_time = 0;   // It has lacked a pod for this long in all.
+    std::int64_t incomplete_time = 0;   // It has lacked a pod for this long, apart from backoffs.
     std::int64_t had_unbound = kNever;  // A released pod was not bound.
     std::int64_t empty_time = 0;        // It has had no pod since it last ran whole for kMaxWait.
+    std::int64_t paused_time = 0;   // This is the like, while its controller may have backed off.
+    std::int64_t backoff_time = 0;  // Its controller may have backed off for this long in all.
+    bool was_evicted_for_node = false;
   };
 
   void look();

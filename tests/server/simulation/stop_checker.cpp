@@ -15,7 +15,6 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
     kPromiseUnseen{"victim", "no Gang has shown the promise that awaited the victim", 2},
     kChargeUnseen{"victim", "a decision that no Gang shows yet uses the quota", 0.2},
-    kLossUnseen{"displacement", "a node has failed before any Gang showed the admission", 3},
     kPreemptorChanged{"stop", "the preemptor is changed, held or denied before its promise ends",
                       4},
     kNodeChanged{"stop", "a promised node fails or leaves its rack before the promise ends", 1.5},
@@ -231,11 +230,7 @@ void StopChecker::check_displacement(const std::string& victim, const Statement&
   const std::size_t end = stated.message.find(", which has lost a node"),
                     begin = stated.message.rfind('/', end) + 1;
   const std::string gang = stated.message.substr(begin, end - begin);
-  const auto has_failed = [&](const auto& node) { return node.second.unhealthy >= stated.horizon; };
-  const bool is_loss_unseen = admitted_[gang].since(kNever).empty() &&
-                              std::any_of(past_.nodes().begin(), past_.nodes().end(), has_failed);
-  if (!past_.may_displace(past_.workload(gang), past_.workload(victim),
-                          is_loss_unseen ? kNever : stated.horizon))
+  if (!past_.may_displace(past_.workload(gang), past_.workload(victim), stated.horizon))
     return network_.report(
         3, victim + " is stopped, although " + gang + " may not displace it: " + stated.message);
   const std::set<std::string>&own = past_.workload(gang).queues,
@@ -245,7 +240,7 @@ void StopChecker::check_displacement(const std::string& victim, const Statement&
                                   past_.has_borrowed_throughout(*own.begin(), stated.horizon);
   if (could_be_reclaimed)
     return network_.report(3, victim + " is displaced by " + gang + ", from which it can reclaim");
-  network_.pass(is_loss_unseen ? kLossUnseen : kMayDisplace);
+  network_.pass(kMayDisplace);
   Preemption stop = preemption_of(victim);
   stop.preemptors = {gang};
   follow_up(stop, stated);

@@ -67,7 +67,14 @@ void Training::submit(const JobSpec& job) {
   Json manifest = job_manifest(job);
   manifest["spec"]["backoffLimit"] = 1000;
   if (loop_.percent(60)) cluster_.workloads.end_ranks_together(job.name);
-  if (loop_.percent(50)) cluster_.workloads.back_off_after_failures(job.name);
+  using Pace = Workloads::Pace;
+  if (loop_.percent(50))
+    cluster_.workloads.back_off_after_failures(job.name,
+                                               loop_.percent(30) ? Pace::kReal : Pace::kScaled);
+  if (loop_.percent(25)) cluster_.workloads.restart_as_a_whole(job.name);
+  Json& pod = manifest["spec"]["template"];
+  if (loop_.percent(50)) pod["spec"]["nodeSelector"][kHealthLabel] = "ok";
+  if (loop_.percent(50)) pod["metadata"]["annotations"][kForceAnnotation] = "true";
   cluster_.server.put("jobs", manifest);
 }
 

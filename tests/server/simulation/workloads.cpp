@@ -4,12 +4,12 @@
 namespace tessera::simulation {
 namespace {
 
-Json reference_to(const Json& owner) {
-  return Json::array({{{"apiVersion", owner["apiVersion"]},
-                       {"kind", owner["kind"]},
-                       {"name", name_of(owner)},
-                       {"uid", owner["metadata"]["uid"]},
-                       {"controller", true}}});
+/// The Job controller waits this long after that many failures.
+std::int64_t real_backoff(std::int64_t failures) {
+  constexpr std::int64_t kLongest = 600 * kSecond;
+  return failures == 0
+             ? 0
+             : std::min(kLongest, 10 * kSecond << std::min<std::int64_t>(failures - 1, 6));
 }
 
 }  // namespace
@@ -49,17 +49,32 @@ void Workloads::follow(const std::string& resource, const Json& before, const Js
   queue(app_of(object));
 }
 
-/// The real backoff goes from 10 seconds to 6 minutes. This one is scaled like the deadlines.
 void Workloads::note_failure(const std::string& name) {
+  if (restarts_whole_.contains(name)) return void(restarting_.insert(name));
   ++failures_[name];
   if (const auto found = backoffs_.find(name); found != backoffs_.end()) {
     JobBackoff& own = found->second;
-    own.pause = std::clamp(2 * own.pause, kSecond, 32 * kSecond);
-    own.until = loop_.now() + own.pause;
-    loop_.after(own.pause, [=, this] { queue(name); });
+    const std::int64_t pause = real_backoff(++own.failures) / (own.pace == Pace::kReal ? 1 : 20);
+    own.until = loop_.now() + pause;
+    loop_.after(pause, [=, this] { queue(name); });
   }
   if (coupled_.contains(name) && !is_crashing_)
     loop_.after(loop_.between(0, 2 * kSecond), [=, this] { crash(name); });
+}
+
+std::int64_t Workloads::longest_backoff(const std::string& name) {
+  return real_backoff(number(server_.get("jobs", name), {"status", "failed"}));
+}
+
+bool Workloads::is_any_backing_off() const {
+  return std::any_of(backoffs_.begin(), backoffs_.end(),
+                     [this](const auto& each) { return each.second.until > loop_.now(); });
+}
+
+/// Returns true once no old pod is left.
+bool Workloads::delete_old_pods(const std::string& name) {
+  for (const std::string& pod : pods_of(name)) server_.delete_pod(pod);
+  return pods_of(name).empty() && restarting_.erase(name) > 0;
 }
 
 void Workloads::crash(const std::string& name) {
@@ -134,6 +149,7 @@ void Workloads::sync_job(const std::string& name) {
   const std::int64_t wanted = job["spec"]["suspend"] == true ? 0 : wanted_pods(job);
   if (wanted > 0 && field(job, {"status", "startTime"}).is_null())
     patch(name, {{"status", {{"startTime", timestamp(loop_.wall_time())}}}});
+  if (restarting_.contains(name) && !delete_old_pods(name)) return;
   std::set<std::int64_t> active;
   for (const std::string& each : pods_of(name)) {
     const Json& pod = server_.get("pods", each);
@@ -247,6 +263,7 @@ void Workloads::finish_pod(const std::string& pod, bool succeeds) {
   const Json& own = server_.get("pods", pod);
   if (!is_running(own) || nodes_.is_dead(node_of(own)) || is_service(owner(app_of(own)))) return;
   uncounted_.insert(pod);
+  if (succeeds && backoffs_.contains(app_of(own))) backoffs_[app_of(own)].failures = 0;
   finished_[app_of(own)][index_of(own)] = succeeds;
   server_.patch(
       "pods", pod,

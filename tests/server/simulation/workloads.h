@@ -33,8 +33,23 @@ class Workloads {
   void crash(const std::string& name);
   /// From now on, the other ranks of the Job crash soon after one has failed or was deleted.
   void end_ranks_together(const std::string& name) { coupled_.insert(name); }
-  /// From now on, the Job creates no pod for a while after a failure. The pause doubles with each.
-  void back_off_after_failures(const std::string& name) { backoffs_[name]; }
+  /// After a failure, the Job deletes all its pods, and creates none until the last one is gone.
+  /// JobSet and LeaderWorkerSet do that.
+  void restart_as_a_whole(const std::string& name) { restarts_whole_.insert(name); }
+  /// The real backoff is 10 seconds, doubled for each further failed pod up to 10 minutes. The
+  /// scaled one fits the short deadlines of a history.
+  enum class Pace : std::uint8_t { kScaled, kReal };
+  /// From now on, the Job creates no pod for a while after a failure.
+  void back_off_after_failures(const std::string& name, Pace pace = Pace::kScaled) {
+    backoffs_[name].pace = pace;
+  }
+  /// Returns how long a real controller may wait, by the failures that the Job shows.
+  std::int64_t longest_backoff(const std::string& name);
+  bool is_any_backing_off() const;
+  /// Returns true if the Job creates no pod now, because it backs off or has old pods.
+  bool is_pausing(const std::string& name) const {
+    return creates_from(name) > loop_.now() || restarting_.contains(name);
+  }
   /// Returns the end of the Job's latest backoff, or 0.
   std::int64_t creates_from(const std::string& name) const {
     return backoffs_.contains(name) ? backoffs_.at(name).until : 0;
@@ -56,12 +71,14 @@ class Workloads {
   void enforce_backoff_limits() { enforces_backoff_limits_ = true; }
   /// Returns the pod that the workload would create.
   Json next_pod(const Json& owner, std::int64_t index);
+  void create_pod(const Json& owner, std::int64_t index);
   /// From now on nothing creates or deletes the pods of that workload.
   void stop_controller(const std::string& name) { stopped_.insert(name); }
 
  private:
   struct JobBackoff {
-    std::int64_t pause = 0, until = 0;
+    Pace pace = Pace::kScaled;
+    std::int64_t failures = 0, until = 0;
   };
 
   void note_failure(const std::string& name);
@@ -74,12 +91,12 @@ class Workloads {
   void sync_deployment(const std::string& name);
   void sync_budget(const std::string& name);
   void change_template(const std::string& name, const Json& spec);
-  void create_pod(const Json& owner, std::int64_t index);
+  bool delete_old_pods(const std::string& name);
 
   EventLoop& loop_;
   FakeApiServer& server_;
   const Controllers& nodes_;
-  std::set<std::string> queued_, stopped_, coupled_;
+  std::set<std::string> queued_, stopped_, coupled_, restarts_whole_, restarting_;
   std::map<std::string, JobBackoff> backoffs_;
   bool is_crashing_ = false;  // The pods that end now follow another rank.
   std::map<std::string, std::set<std::string>> pods_;

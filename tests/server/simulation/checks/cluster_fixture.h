@@ -4,6 +4,8 @@
 
 #include <gmock/gmock.h>
 
+#include <fstream>
+
 #include "tests/server/simulation/cluster.h"
 
 namespace tessera::simulation {
@@ -25,7 +27,10 @@ struct ClusterFixture : testing::Test, Cluster {
     high["value"] = 1000;
     server.put("priorityclasses", high);
   }
-  void TearDown() override { EXPECT_EQ(checker.violation(), ""); }
+  void TearDown() override {
+    EXPECT_EQ(checker.violation(), "");
+    if (const char* path = std::getenv("TESSERA_HISTORY_LOG")) std::ofstream(path) << network.log;
+  }
 
   /// Starts a replica, and gives it time to load the cluster.
   Replica& serve(ReplicaOptions options = {}) {

@@ -72,6 +72,8 @@ TEST(Histories, OfAnOldCohortKeepTheGuarantees) {
   play_histories([](std::uint64_t seed) { return run_reclaim_history(seed); });
 }
 
+TEST(Histories, OfFailingTraysKeepTheGuarantees) { play_histories(run_tray_history); }
+
 TEST(Histories, OfDelegatedQueuesReachTheHardCases) {
   std::set<std::string> missing = {"Preempted to accommodate", "could not be replaced",
                                    "another scheduler admitted", "force=true 409", "/binding 201"};
