@@ -167,6 +167,14 @@ class ClusterCase(unittest.TestCase):
     def serve(self, *flags, **keys):
         return self.replica().serve(*flags, **keys).wait_until_ready()
 
+    def grant_permissions_for(self, settings):
+        """Gives Tessera what the chart grants with these keys below `kubernetes:`."""
+        for item in chart.render(self.plane, "rbac.yaml", config={"kubernetes": settings}):
+            if item["kind"] in ("ClusterRole", "ClusterRoleBinding"):
+                item["metadata"]["name"] = self.namespace
+                item.get("roleRef", {})["name"] = self.namespace
+                self.create(item)
+
     def as_reader_of_namespace(self, resources, *arguments):
         rbac = "rbac.authorization.k8s.io"
         self.add("v1", "ServiceAccount", "reader")
@@ -198,7 +206,7 @@ class ClusterCase(unittest.TestCase):
         logs = [each.process.log_tail() for each in self.replicas if hasattr(each, "process")]
         return "\n".join([tables[:6000], *logs])
 
-    def until(self, what, condition):
+    def until(self, what, condition, seconds=polling.PATIENCE):
         def poll():
             for reconcile in self.stand_ins:
                 reconcile(self.api, self.namespace)
@@ -207,7 +215,7 @@ class ClusterCase(unittest.TestCase):
             return condition()
 
         try:
-            return polling.until(what, poll)
+            return polling.until(what, poll, seconds)
         except AssertionError as error:
             raise AssertionError(f"{error}\n{self.describe()}") from None
 

@@ -2,7 +2,7 @@
 """Runs the example of docs/guide/autoscaling.md. The test takes the place of the autoscaler."""
 
 from cluster_case import ClusterCase, name_of
-from harness import chart, manifests
+from harness import manifests
 from harness.api import MERGE_PATCH, path_of
 from harness.programs import ROOT
 
@@ -18,11 +18,7 @@ class Autoscaling(ClusterCase):
 
     def serve_with_the_permissions_of_the_chart(self):
         settings = {"provisioning": {"enabled": True, "settleTime": "1s"}}
-        for item in chart.render(self.plane, "rbac.yaml", config={"kubernetes": settings}):
-            if item["kind"] in ("ClusterRole", "ClusterRoleBinding"):
-                item["metadata"]["name"] = self.namespace
-                item.get("roleRef", {})["name"] = self.namespace
-                self.create(item)
+        self.grant_permissions_for(settings)
         self.serve(queueFiles=[self.example("queues.yaml")], **settings)
 
     def test_a_job_starts_from_zero_nodes_and_its_request_ends_with_it(self):

@@ -126,13 +126,13 @@ class Chart(ClusterCase):
         self.assertFalse(granted & {("create", "pods"), ("delete", "pods"), ("patch", "nodes")})
         self.assertFalse({word for pair in granted for word in pair} & {"*", "secrets"})
 
-    def test_role_may_delete_pods_only_to_reclaim_despite_budgets(self):
+    def test_role_may_delete_pods_only_for_the_settings_that_need_it(self):
         deletion = {"apiGroups": [""], "resources": ["pods"], "verbs": ["delete"]}
-        for value, granted in ((True, True), (False, False), ("false", False)):
-            config = {"kubernetes": {"reclaimIgnoresBudgets": value}}
-            items = chart.render(self.plane, "rbac.yaml", config=config)
-            [role] = [item for item in items if item["kind"] == "ClusterRole"]
-            self.assertEqual(deletion in role["rules"], granted)
+        for key in ("reclaimIgnoresBudgets", "forceDeleteStuckPods"):
+            for value, granted in ((True, True), (False, False), ("false", False)):
+                items = chart.render(self.plane, "rbac.yaml", config={"kubernetes": {key: value}})
+                [role] = [item for item in items if item["kind"] == "ClusterRole"]
+                self.assertEqual(deletion in role["rules"], granted)
 
     def test_role_may_order_nodes_only_if_provisioning_is_enabled(self):
         wanted = {"provisioningrequests", "provisioningrequestconfigs", "podtemplates"}

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Nodes that fail under a running gang. The tests do what the node lifecycle controller would."""
 
-from cluster_case import ClusterCase
+from cluster_case import ClusterCase, name_of
 from harness import manifests
 from harness.api import STRATEGIC_PATCH
 from harness.manifests import INDEX, node_of
@@ -71,5 +71,43 @@ class NodeFailures(ClusterCase):
         cordon = {"spec": {"unschedulable": True}}
         self.api.call("PATCH", f"/api/v1/nodes/{node_of(old[0])}", cordon, STRATEGIC_PATCH)
         self.end(old[0])
+        new = by_rank(self.running(self.job, 2))
+        self.assertEqual((node_of(new[0]), new[1]), (f"{rack}-n03.node", old[1]))
+
+    def test_pod_leaves_a_node_with_a_listed_condition(self):
+        rack = self.add_rack("a", 3)
+        broken = {"type": "AcceleratedHardwareReady", "status": "False"}
+        self.serve(unhealthyNodeConditions=[broken])
+        old = self.start(2, "gate")
+        body = {"status": {"conditions": [broken]}}
+        self.api.call("PATCH", f"/api/v1/nodes/{node_of(old[0])}/status", body, STRATEGIC_PATCH)
+        self.end(old[0])
+        new = by_rank(self.running(self.job, 2))
+        self.assertEqual((node_of(new[0]), new[1]), (f"{rack}-n03.node", old[1]))
+
+    def test_pod_on_a_dead_node_is_deleted_by_force(self):
+        rack = self.add_rack("a", 3)
+        settings = {"forceDeleteStuckPods": True}
+        self.grant_permissions_for(settings)
+        self.serve(**settings)
+        job = manifests.job(self.namespace, "train", 2, "gate", terminationGracePeriodSeconds=1)
+        job["spec"] |= {"backoffLimit": 6, "podReplacementPolicy": "Failed"}
+        annotations = job["spec"]["template"]["metadata"]["annotations"]
+        annotations["kueue.x-k8s.io/safe-to-forcefully-delete"] = "true"
+        self.job = self.create(job)
+        old = by_rank(self.running(self.job, 2))
+        self.kubelets.slow.add(old[0]["metadata"]["uid"])
+        self.set_ready(old[0], "Unknown")
+        taints = [{"key": "node.kubernetes.io/unreachable", "effect": "NoSchedule"}]
+        path = f"/api/v1/nodes/{node_of(old[0])}"
+        self.api.call("PATCH", path, {"spec": {"taints": taints}}, STRATEGIC_PATCH)
+        self.api.delete(f"{self.path('v1', 'Pod')}/{name_of(old[0])}")
+        self.until("the repair", lambda: self.gang(self.job, "Admitted")["status"].get("lostNode"))
+
+        def is_gone():
+            return name_of(old[0]) not in map(name_of, self.api.items(self.path("v1", "Pod")))
+
+        self.until("the forced deletion", is_gone, 120)
+        self.assertIn(node_of(old[0]), self.event(old[0], "ForcefullyDeleted")["note"])
         new = by_rank(self.running(self.job, 2))
         self.assertEqual((node_of(new[0]), new[1]), (f"{rack}-n03.node", old[1]))

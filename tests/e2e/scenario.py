@@ -53,17 +53,19 @@ def job() -> Json:
         "kueue.x-k8s.io/podset-slice-size": "1",
     }
     template = {
-        "metadata": {"annotations": levels},
+        "metadata": {"annotations": levels | {"kueue.x-k8s.io/safe-to-forcefully-delete": "true"}},
         "spec": {
             "schedulingGates": [{"name": "tessera.dev/gang"}],
             "restartPolicy": "Never",
+            "terminationGracePeriodSeconds": 5,
             "tolerations": [soon | {"tolerationSeconds": 5}],
             "containers": [container],
             "volumes": [{"name": "meeting", "hostPath": {"path": str(MEETING)}}],
         },
     }
     spec = {"completionMode": "Indexed", "completions": 2, "parallelism": 2, "template": template}
-    return {"metadata": {"name": "train"}, "spec": spec}
+    # Like a JobSet, this Job creates no successor until the pod on the dead node has ended.
+    return {"metadata": {"name": "train"}, "spec": spec | {"podReplacementPolicy": "Failed"}}
 
 
 def connected_ranks(plane: ControlPlane) -> dict[str, str]:
@@ -139,7 +141,8 @@ def main() -> None:
     token = add_page_secrets(plane)
     drop_columns = '[{"op": "remove", "path": "/spec/versions/0/additionalPrinterColumns"}]'
     plane.client("kubectl", "patch", "crd/gangs.tessera.dev", "--type=json", "-p", drop_columns)
-    helm(plane, CHART, "new", page={"enabled": True, "tlsSecret": "tls", "tokensSecret": "tokens"})
+    page = {"enabled": True, "tlsSecret": "tls", "tokensSecret": "tokens"}
+    helm(plane, CHART, "new", page=page, config={"kubernetes": {"forceDeleteStuckPods": True}})
     assert "READY" in plane.client("kubectl", "get", "gangs"), "the definition is not updated"
     until("the leader's page", lambda: ask_page(plane, token)[1].get("role") == "leader", 60)
     assert ask_page(plane, "wrong")[0] == 401
@@ -153,10 +156,12 @@ def main() -> None:
         ranks = connected_ranks(plane)
         return {} if lost in ranks else ranks
 
-    second = until("the lost rank to return", replaced, 240)
+    second = until("the lost rank to return", replaced, 300)
     assert second[kept] == kept_node
     assert not {lost_node, "node4"} & set(second.values())
-    print(f"After the loss of {lost_node}, one rank moved within its rack: {second}")
+    events = plane.client("kubectl", "get", "events", "--field-selector=reason=ForcefullyDeleted")
+    assert lost in events and lost not in plane.client("kubectl", "get", "pods"), events
+    print(f"The pod on {lost_node} was deleted by force, and its rank moved: {second}")
 
     # An older version, which may have released the first pods, writes no place.
     for name in second.keys() - (first if old else {}):
