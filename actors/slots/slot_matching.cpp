@@ -47,6 +47,7 @@ class SlotMatcher {
       // pod.
       seat_all(state, [&](const ObservedPod& pod) { return slot_on_host(pod, false); });
     }
+    if (!view_.takes_turns && !view_.sheds) follow_surviving_ranks();
     for (const ObservedPod& pod : view_.pods) {
       if (pod.state != State::kTerminating) continue;
       std::size_t slot = slot_on_host(pod, true);
@@ -145,6 +146,19 @@ class SlotMatcher {
     by_rank_.erase({slot.pod_set, std::exchange(slot.rank, rank)});
     by_rank_[{slot.pod_set, rank}] = s;
     out_.changed = true;
+  }
+
+  /// The planner does not know which pod has survived on a node that returns, and may move the slot
+  /// of that one. The two slots then exchange their ranks.
+  void follow_surviving_ranks() {
+    for (std::size_t i = 0; i < view_.pods.size(); ++i) {
+      const std::size_t used = out_.slot_of[i], own = own_slot(view_.pods[i]);
+      if (used == kNoPosition || !is_free(own)) continue;
+      std::swap(out_.slots[used].rank, out_.slots[own].rank);
+      for (const std::size_t s : {used, own})
+        by_rank_[{out_.slots[s].pod_set, out_.slots[s].rank}] = s;
+      out_.changed = true;
+    }
   }
 
   /// An empty slot moves to where the pod runs. Without one, the gang gets a further slot if it can

@@ -42,6 +42,16 @@ TEST_F(PodSteps, AWaitingPodIsReleasedToTheSlotOfItsRank) {
   EXPECT_EQ(review.slot_of.back(), 1U);
 }
 
+TEST_F(PodSteps, APodThatHasSurvivedInTheSlotOfAnotherRankKeepsItsRank) {
+  view.takes_turns = false;
+  view.pods.clear();
+  add_pod(1, State::kReleased, "a");
+  add_pod(0, State::kWaiting);
+  EXPECT_EQ(last_step(), PodStep::kRelease);
+  const Slot& taken = review.slots.at(review.slot_of.back());
+  EXPECT_EQ(std::pair(taken.rank, taken.host.str()), std::pair(std::int64_t{0}, std::string("b")));
+}
+
 TEST_F(PodSteps, AReleaseWithoutAResponseIsRepeated) {
   add_pod(1, State::kReleasing, "b");
   EXPECT_EQ(last_step(), PodStep::kRelease);
