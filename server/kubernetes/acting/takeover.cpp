@@ -69,6 +69,28 @@ bool awaits_pods(const Mirror& mirror, const core::WorkloadState& gang,
   return !adoption.evicting && makes_all_pods_at_once(*gang.workload) && facts.never_preempts;
 }
 
+/// A role may have begun to run again while nobody led. Its ranks count as finished once more, so
+/// that the gang's actor sees them return, and opens their slots.
+void restore_finished_ranks(const GangRecord& record, const core::Workload& workload,
+                            const core::Admission& held, core::GangFacts& facts) {
+  std::int64_t returned = record.finished_pods - finished_in(facts);
+  if (returned <= 0 || ingest::control_of(workload).completions != nullptr) return;
+  std::map<std::string, core::FinishedPods> finished;
+  for (const core::FinishedPods& each : facts.finished) finished[each.pod_set] = each;
+  for (const core::PodSetAssignment& each : held.pod_sets) {
+    const solver::PodSet* asked = ingest::find_pod_set(workload, each.name);
+    if (asked == nullptr) continue;
+    const std::int64_t without_slot =
+        asked->count - each.count - facts.finished_of(each.name).count;
+    if (without_slot <= 0 || returned == 0) continue;
+    finished[each.name].pod_set = each.name;
+    finished[each.name].count += std::min(without_slot, returned);
+    returned -= std::min(without_slot, returned);
+  }
+  facts.finished.clear();
+  for (const auto& [name, each] : finished) facts.finished.push_back(each);
+}
+
 void adopt_from_predecessors(const Mirror& mirror,
                              const std::unordered_map<std::string, live::GangPtr>& gangs,
                              std::vector<core::Order>& orders) {
@@ -105,6 +127,8 @@ core::GangOrder adoption_of_record(const Mirror& mirror, const GangRecord& recor
   gang.requeues = adoption.requeues;
   adoption.facts =
       with_recorded_facts(facts_of(mirror, gang, adoption.admission != nullptr), record);
+  if (adoption.admission && !gang.workload->is_made_of_pods())
+    restore_finished_ranks(record, *gang.workload, *adoption.admission, *adoption.facts);
   adoption.facts->awaits_pods = awaits_pods(mirror, gang, adoption);
   return adoption;
 }

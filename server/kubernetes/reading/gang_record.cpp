@@ -19,6 +19,7 @@
 #include "server/api/item.h"
 #include "server/kubernetes/reading/admission_record.h"
 #include "server/objects/canonical_text.h"
+#include "topology/nodes/integer.h"
 #include "topology/text/wording.h"
 
 namespace tessera::kubernetes {
@@ -139,6 +140,8 @@ GangRecord record_of(Value object) {
   out.term = status["term"].integer().value_or(0);
   out.terms = terms_in(status["admission"]);
   out.ready = status["ready"].text();
+  if (const auto wanted = topology::parse_digits(out.ready.substr(out.ready.find('/') + 1)))
+    out.finished_pods = std::max<std::int64_t>(0, status["pods"].integer().value_or(0)) - *wanted;
   read_progress(status["requeueState"]["progress"], out);
   read_restarts(status["restarts"], out.progress);
   for (Value each = status["selectorHashes"].first(); each; each = each.next())

@@ -31,6 +31,7 @@ struct GangRecord {
   std::set<std::string> flavors;  // These are the flavors_text() of its assignments.
   std::string usage;              // This joins the resourceUsage of its assignments.
   std::string ready;
+  std::int64_t finished_pods = 0;  // `ready` does not count these among the gang's pods.
   std::optional<core::AdmittedTerms> terms;
   core::GangProgress progress;
   std::vector<std::string> suspect_nodes;

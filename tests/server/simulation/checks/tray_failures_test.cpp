@@ -174,6 +174,19 @@ TEST_F(DeadTray, ARestartWithInitializersOnHealthyNodesIsNoRepair) {
   EXPECT_THAT(network.log, Not(HasSubstr("lostNode")));
 }
 
+TEST_F(DeadTray, AnInitializerThatReturnsWhileNobodyLeadsGetsItsSlot) {
+  train({Trays::Kind::kJobSetWithInitializers, Trays::Room::kOtherRack, Trays::Right::kReclaims,
+         true, true});
+  trays->harm(Trays::Harm::kDrain);
+  run(3);
+  replicas.back().terminate();
+  run(40);
+  start(options);
+  run(120);
+  EXPECT_THAT(running("train"), SizeIs(Trays::kRanks));
+  EXPECT_THAT(events("train"), Not(HasSubstr("NodeFailures")));
+}
+
 struct InRepair : ClusterFixture {
   /// The Job "urgent" has a real backoff, and "low" waits for its nodes.
   void train(std::int64_t pods, ReplicaOptions options = {"goodput"}) {
