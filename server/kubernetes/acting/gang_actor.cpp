@@ -61,6 +61,7 @@ void GangActor::set_gang(live::GangPtr gang) {
   if ((gang ? gang->workload->uid : "") != (gang_ ? gang_->workload->uid : "")) {
     changed_at_ = calls_->now();
     active_.reset();
+    had_job_ = false;
   }
   const std::int64_t admitted_at = gang && gang->admission ? gang->since : INT64_MIN;
   const bool is_other = admitted_at != start_.admitted_at;
@@ -161,6 +162,7 @@ void GangActor::reconcile() {
     return;
   }
   if (!gang_ || (!gang_->managed && !gang_->admission)) return forget();
+  had_job_ = had_job_ || shared_.mirror.job(*gang_->workload) != nullptr;
   if (!follow_activity()) return;
 
   if (!fence_.stop_inherited(members())) return;
@@ -329,7 +331,10 @@ void GangActor::run() {
     announce("Admitted", admitted_note(record_.name(), *gang_->admission, start_.status.racks),
              false);
   const Job* job = shared_.mirror.job(*gang_->workload);
-  if (job != nullptr && (job->terminating || !writer_.resume(*job, *gang_->workload)))
+  // The scheduler is about to free the quota of a deleted job, even if its pods are orphaned.
+  const bool is_deleted = job == nullptr && had_job_ && !gang_->of_pods;
+  if (is_deleted ||
+      (job != nullptr && (job->terminating || !writer_.resume(*job, *gang_->workload))))
     directive.releases = false;
   carry_out(std::move(directive));
 }
