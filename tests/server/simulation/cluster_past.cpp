@@ -24,9 +24,13 @@ void ClusterPast::follow(const std::string& resource, const Json& before, const 
   const auto differs = [&](Path path) { return field(before, path) != field(after, path); };
   // The status of their budget decides which idle checks a preemptor can count on.
   const bool frees_other_checks = name_of(object) == "idle" && differs({"status"});
+  // No eviction can cause this, and from then on the budget protects unready pods too.
+  const std::int64_t healthy = number(after, {"status", "currentHealthy"});
+  const bool falls_below_budget = healthy < number(before, {"status", "currentHealthy"}) &&
+                                  healthy < number(after, {"status", "desiredHealthy"});
   const bool is_set_up = loop_.now() == began_;
-  if (!is_set_up &&
-      (before.is_null() || after.is_null() || differs({"spec"}) || frees_other_checks))
+  if (!is_set_up && (before.is_null() || after.is_null() || differs({"spec"}) ||
+                     frees_other_checks || falls_below_budget))
     changed_[resource + "/" + name_of(object)] = loop_.now();
   if (resource == "priorityclasses") {
     for (const auto& [name, past] : by_workload_) note_workload(name);
@@ -120,6 +124,8 @@ void ClusterPast::note_node(const Json& before, const Json& after) {
 
 void ClusterPast::note_pod(const Json& before, const Json& after) {
   const std::string& app = app_of(after.is_null() ? before : after);
+  if (is_idle_check(after) && node_of(before) != node_of(after))
+    by_node_[node_of(after)].new_idle_check = loop_.now();
   if (is_idle_check(before) || is_idle_check(after)) return;
   const std::string from = node_of(before), to = node_of(after);
   if (from != to) by_node_[from].usage_changed = by_node_[to].usage_changed = loop_.now();

@@ -48,9 +48,10 @@ struct WorkloadPast {
 struct NodePast {
   std::int64_t changed = kNever, usage_changed = kNever;
   std::int64_t unhealthy = kNever, unreachable = kNever, relabeled = kNever;
-  std::string rack;               // A deleted node keeps it.
-  std::int64_t drained = kNever;  // It was cordoned or deleted.
-  std::int64_t guarded = kNever;  // It had an idle check that a budget covers.
+  std::string rack;                      // A deleted node keeps it.
+  std::int64_t drained = kNever;         // It was cordoned or deleted.
+  std::int64_t guarded = kNever;         // It had an idle check that a budget covers.
+  std::int64_t new_idle_check = kNever;  // Another scheduler has bound one to it.
 };
 
 class ClusterPast {

@@ -362,9 +362,11 @@ std::optional<Verdict> StopChecker::obstacle_of(const Preemption& stop,
     if (!is_promised) continue;
     if (std::min(node.changed, std::max(node.unhealthy, node.relabeled)) >= stop.horizon)
       return kNodeChanged;
-    // The status of their budget decides which idle checks a preemptor can count on.
-    if (std::min(node.guarded, past_.changed("poddisruptionbudgets", "idle")) >= stop.horizon)
-      return kRulesChanged;
+    // Their number and the status of their budget decide which idle checks a preemptor can count
+    // on.
+    const std::int64_t guard_changed =
+        std::max(past_.changed("poddisruptionbudgets", "idle"), node.new_idle_check);
+    if (std::min(node.guarded, guard_changed) >= stop.horizon) return kRulesChanged;
   }
   return have_rules_changed(stop, preemptor) ? std::optional(kRulesChanged) : std::nullopt;
 }
