@@ -155,6 +155,11 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_damage(const Json& ga
   const bool has_deleted_node = std::any_of(slots.begin(), slots.end(), [&](const auto& slot) {
     return slot.open && server_.get("nodes", slot.node).is_null();
   });
+  // A pod on a deleted node is not replaced until the garbage collector has removed it.
+  const bool awaits_successor =
+      pods.running < pods.live &&
+      text(gang, {"status", "message"}).ends_with("it will preempt when its pods exist") &&
+      !text(gang, {"status", "message"}).starts_with("pod ");
   const std::int64_t grace = number(group, {"spec", "stalenessGracePeriod"}) * kSecond;
   const WorkloadPast& past = past_.workload(name);
   // A minimum that rises evicts nobody.
@@ -166,7 +171,8 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_damage(const Json& ga
       {"it is below its minimum, and a slot cannot move", lacks_slots, kMaxWait,
        std::to_string(own.repairs), past_.may_back_off(name)},
       {"it is below its minimum, and a node is deleted",
-       lacks_slots && has_deleted_node && pods.live >= std::ssize(slots) && pods.leaving == 0,
+       lacks_slots && has_deleted_node && pods.live >= std::ssize(slots) && pods.leaving == 0 &&
+           !awaits_successor,
        3 * kSecond, std::to_string(own.repairs)},
       {"an optional subgroup is below its minimum", is_tree && has_broken_replica(pods),
        grace > 0 ? grace : kMaxWait, pods.released_uids},
