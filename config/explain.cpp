@@ -96,7 +96,8 @@ std::vector<Explained> admission_fields() {
        "a LocalQueue or a KAI Queue. A server has one profile, so it ignores rules with a queue or "
        "a kind."},
       {"profiles", "A list of named sets of choices."},
-      {"profiles.name", "default, kueue-0.19, backfill, goodput and long-jobs are built in."},
+      {"profiles.name",
+       "default, kueue-0.19, backfill, goodput, long-jobs and general are built in."},
       {"profiles.extends", "The profile that gives all other values.", "default default"}};
 }
 

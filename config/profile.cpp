@@ -52,4 +52,12 @@ Profile long_jobs_profile() {
   return profile;
 }
 
+Profile general_profile() {
+  Profile profile = long_jobs_profile();
+  profile.name = "general";
+  profile.successor_window = kNanosPerHour;
+  profile.no_limit_delay = profile.max_delay = 168 * kNanosPerHour;
+  return profile;
+}
+
 }  // namespace tessera::config

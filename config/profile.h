@@ -79,6 +79,8 @@ struct Profile {
   /// A gang of at least this many GPUs may displace smaller ones after it has lost a node. With 0,
   /// no gang may.
   std::int64_t protected_gpus = 0;
+  /// A protected gang that waits this soon after the end of its predecessor is recovering.
+  std::int64_t successor_window = 0;
   Victims victims = Victims::kLeastAtRisk;
   /// A preemptor first waits for room, for at most this many nanoseconds.
   std::int64_t max_patience = 0;
@@ -96,6 +98,7 @@ struct Profile {
   bool backfill = false;
   std::int64_t limit_weight = 2, work_weight = 20, large_gpus = 64;
   std::int64_t head_start = 48 * kNanosPerHour, no_limit_delay = 24 * kNanosPerHour;
+  std::int64_t max_delay = 0;  // No gang is due later than this after its arrival, unless it is 0.
   /// These two bound the time for which a reservation waits for a gang whose end keeps receding.
   std::int64_t max_overrun = kNanosPerHour, max_guess = 72 * kNanosPerHour;
   Messages messages = Messages::kClear;
@@ -122,8 +125,10 @@ struct Profile {
   bool needs_other_rounds() const {
     return (backfill || max_patience > 0) && rounds == Rounds::kKueue;
   }
+  bool needs_protected_gpus() const { return successor_window > 0 && protected_gpus == 0; }
   bool contradicts_itself() const {
-    return needs_other_rounds() || (protected_gpus > 0 && !supports_displacement());
+    return needs_other_rounds() || needs_protected_gpus() ||
+           (protected_gpus > 0 && !supports_displacement());
   }
 };
 
@@ -132,5 +137,6 @@ Profile kueue_0_19_profile();
 Profile backfill_profile();
 Profile goodput_profile();
 Profile long_jobs_profile();
+Profile general_profile();
 
 }  // namespace tessera::config

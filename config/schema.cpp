@@ -103,6 +103,11 @@ std::vector<ProfileField> change_fields() {
       about(number("replacement.protectedGpus", &Profile::protected_gpus, {0, 1'000'000'000}),
             "A gang with at least this many GPUs may evict smaller gangs of any queue to replace "
             "a lost node. With 0, no gang may."),
+      about(in_form(ProfileField::Form::kDuration,
+                    number("replacement.successorWindow", &Profile::successor_window,
+                           {0, 24 * kNanosPerHour})),
+            "A protected gang that is submitted again within this time gets its room back as "
+            "after a failure. It needs protectedGpus, and 0s turns it off."),
   };
 }
 
@@ -170,6 +175,8 @@ std::vector<ProfileField> backfill_fields() {
             "A large gang with a limit is due this much earlier."),
       about(time("backfill.noLimitDelay", &Profile::no_limit_delay, {6, 24, 72}),
             "A gang without a limit is due this long after its arrival."),
+      about(time("backfill.maxDelay", &Profile::max_delay, {}),
+            "No gang is due later than this after its arrival. 0s means no bound."),
       about(time("backfill.maxOverrun", &Profile::max_overrun, {}),
             "A gang that has overrun its limit by this long counts as a gang without a limit."),
       about(time("backfill.maxGuess", &Profile::max_guess, {}),

@@ -18,7 +18,7 @@ const Profile* Settings::find_profile(std::string_view name) const {
 Settings built_in_settings() {
   Settings settings;
   settings.profiles = {default_profile(), kueue_0_19_profile(), backfill_profile(),
-                       goodput_profile(), long_jobs_profile()};
+                       goodput_profile(), long_jobs_profile(),  general_profile()};
   return settings;
 }
 

@@ -252,6 +252,7 @@ void SettingsReader::read_profile(Value value, const std::string& path) {
   if (built_in && !value["extends"] && (!built_in->backfill || value["backfill"]["enabled"]) &&
       (built_in->max_patience == 0 || value["preemption"]["maxPatience"]) &&
       (built_in->protected_gpus == 0 || value["replacement"]["protectedGpus"]) &&
+      (built_in->successor_window == 0 || value["replacement"]["successorWindow"]) &&
       std::all_of(draft.values.begin(), draft.values.end(), as_built_in)) {
     for (Profile& each : profiles) {
       if (keeps_fewest && has_name(each)) each.victims = Victims::kFewest;
@@ -315,6 +316,11 @@ void SettingsReader::resolve_profiles(const std::vector<std::string>& names) {
       Where where = drafts_[i - built_in].where;
       where.field += made[i]->backfill ? ".backfill.enabled" : ".preemption.maxPatience";
       error({ErrorCode::kInvalidInput, "needs rounds: Sequential", where});
+    } else if (made[i] && made[i]->needs_protected_gpus()) {
+      Where where = drafts_[i - built_in].where;
+      where.field += ".replacement.successorWindow";
+      error(
+          {ErrorCode::kInvalidInput, "must be 0s unless replacement.protectedGpus is set", where});
     } else if (made[i] && made[i]->contradicts_itself()) {
       Where where = drafts_[i - built_in].where;
       where.field += ".replacement.protectedGpus";

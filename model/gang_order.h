@@ -12,6 +12,7 @@
 
 #include "model/assignment.h"
 #include "model/gang_facts.h"
+#include "model/handover.h"
 #include "model/life_change.h"
 #include "model/promise.h"
 #include "model/use_ledger.h"
@@ -53,6 +54,7 @@ struct GangOrder {
   std::optional<GangFacts> facts = {};  // Any order may carry them.
   bool in_repair = false;               // With kReport and kRevise, this begins a repair.
   std::optional<WorkloadCheck> check = {};
+  PredecessorPtr predecessor = {};  // Only kAdopt has it.
 };
 
 /// The gang of a delegated Workload holds exactly what that shows, which may be nothing.
@@ -74,7 +76,8 @@ struct BudgetChanges {
   std::vector<BudgetCount> counts;
 };
 
-using Order = std::variant<GangOrder, TakeBack, InheritedUse, BudgetChanges>;
+/// A HandoverList comes from an earlier leader, and is not empty.
+using Order = std::variant<GangOrder, TakeBack, InheritedUse, BudgetChanges, HandoverList>;
 
 inline BudgetChanges order_with(const BudgetCounts& counts) {
   BudgetChanges order;

@@ -31,7 +31,7 @@ enum class PreemptionReason : std::uint8_t {
   kPreempt,
   kReclaim,
   kConsolidate,
-  kRepair,  // The victim is displaced by a gang that has lost a node.
+  kRepair,  // The victim is displaced by a gang in repair.
 };
 inline constexpr std::array<std::string_view, 8> kPreemptionReasons = {
     "InClusterQueue",

@@ -89,6 +89,8 @@ struct Workload {
   std::int64_t checkpoint_interval = 0;
   /// This lowers `preemption.maxPatience` for the gang.
   std::int64_t max_patience = INT64_MAX;
+  /// The label tessera.dev/run, which jobs share that continue each other.
+  std::string run;
   /// It serves requests, so it has no patience unless it asks, and no end unless it has a limit.
   bool is_service = false;
   /// The longest that it says it will run, from its admission. 0: it has none.

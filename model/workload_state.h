@@ -34,6 +34,7 @@ struct GangEdits {
 struct PreemptedBy {
   std::string workload, origin;  // Workload::key() and Origin::display()
   PreemptionReason reason = PreemptionReason::kInClusterQueue;
+  bool is_successor = false;
 };
 
 /// Only the transitions of server/objects/gang_life.h change what a gang holds or is promised.
@@ -82,9 +83,12 @@ struct WorkloadState {
   std::optional<EvictionReason> eviction;   // the last one, until it is admitted again
   std::optional<PreemptedBy> preempted;     // if that was a preemption
   std::int64_t eviction_began = INT64_MIN;  // It counts only while `eviction` is set.
-  /// It has lost a node, and has not run whole since. It has no patience, and if it has the
-  /// protected size, it is recovering (docs/guide/node-failures.md).
+  /// It has lost a node or continues another gang, and has not run whole since. It has no patience,
+  /// and if it has the protected size, it is recovering (docs/guide/node-failures.md).
   bool in_repair = false;
+  /// A handover that it has taken stays until its repair ends, and a missed one until its
+  /// admission.
+  PredecessorPtr predecessor;
   std::shared_ptr<const Promise> promise;
   /// What a preemptor has taken from `admission`. The gang holds it until these pods are gone.
   std::shared_ptr<const Admission> shed;

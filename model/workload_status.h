@@ -16,6 +16,7 @@
 
 #include "model/assignment.h"
 #include "model/budget_counts.h"
+#include "model/handover.h"
 #include "model/promise.h"
 #include "model/repair_terms.h"
 #include "topology/nodes/node_filter.h"
@@ -113,6 +114,10 @@ struct WorkloadStatus {
   std::shared_ptr<const Promise> promise;
   std::shared_ptr<const Admission> shed;  // the part of `admission` that a preemptor has taken
   bool holds_reservation = false;
+  PredecessorPtr predecessor;  // WorkloadState describes this.
+
+  /// Returns true if it is a successor that must let another protected gang go first.
+  bool yields() const { return predecessor && predecessor->yields_until != 0; }
 
   /// As Admitted::since.
   std::int64_t held_since() const { return admitted_at == INT64_MIN ? INT64_MAX : admitted_at; }

@@ -340,6 +340,7 @@ Waiting GangRouter::waiting_of(GangId id, const Gang& gang) const {
       !gang.live() && (id == kNoGang ? gang.workload->status.in_repair : gang.in_repair);
   waiting.recovers =
       waiting.in_repair && gang.workload->has_protected_size(options_.profile.protected_gpus);
+  if (waiting.order().yields) waiting.due = gang.workload->status.predecessor->yields_until;
   // All patience has ended for a gang that has waited since this time.
   constexpr std::int64_t kLongAgo = INT64_MIN / 2;
   if (waiting.in_repair) waiting.queued_since = kLongAgo;

@@ -202,6 +202,7 @@ class OfflineScheduler::State {
     const Waiting gang = waiting_of(decision.workload);
     if (decision.outcome == Outcome::kWaits) {
       if (!outlook_) reserve_for({});
+      if (!item_of(gang).may_reserve(engine_.planner().context().time())) evidence.due = gang.due;
       add_preemption_advice(engine_.planner().context(), gang, decision, evidence);
       if (lacks_room_or_quota(decision)) outlook_->explain(gang, decision.reason, evidence);
     }

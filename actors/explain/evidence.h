@@ -233,7 +233,8 @@ struct Evidence {
   std::optional<EstimatedStart> start;
   std::optional<HeldBack> held_back;
   std::optional<PatientWait> patient;
-  std::string preemption_limit;  // This says what besides its queue keeps it from evicting.
+  std::optional<std::int64_t> due;  // It cannot reserve hosts until this later time.
+  std::string preemption_limit;     // This says what besides its queue keeps it from evicting.
 };
 
 }  // namespace tessera::core

@@ -67,7 +67,9 @@ std::string safe_blockers_text(const PlanContext& context, const Workload& gang,
     names.size() < kMostNamed ? names.push_back(each.name + why) : void(++others);
   }
   if (others > 0) names.push_back(std::to_string(others) + " more");
-  return names.empty() ? "" : "it has lost a node, but may not evict " + joined_with_and(names);
+  const std::string cause =
+      is_continued(gang.status.predecessor) ? "it was submitted again" : "it has lost a node";
+  return names.empty() ? "" : cause + ", but may not evict " + joined_with_and(names);
 }
 
 /// Says what the profile `long-jobs` would do, with a lower size if the gang is too small for it.

@@ -121,7 +121,7 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now, bool alone) {
   row.priority = waiting.workload->priority;
   row.since = waiting.order().since;
   row.grows = waiting.grows;
-  row.recovers = waiting.recovers;
+  row.recovers = waiting.order().recovers;
   if (!strict()) row.due = waiting.due;
   row.sticky = waiting.is_holder && !strict();
   if (waiting.lane > 0) ++lanes_[waiting.lane];

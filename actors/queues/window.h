@@ -29,7 +29,14 @@ struct QueueOrder {
   const Workload* workload;
   bool grows = false;
   std::int64_t due = INT64_MIN;  // without backfill, all have this
-  bool recovers = false;         // It has the protected size, and waits because it has lost a node.
+  bool recovers = false;         // It has the protected size, and is in repair.
+  bool yields = false;           // It would recover, but is a successor that must not go first.
+
+  static QueueOrder of(std::int64_t since, const Workload& workload, bool grows, std::int64_t due,
+                       bool recovers) {
+    const bool yields = recovers && workload.status.yields();
+    return {since, &workload, grows, due, recovers && !yields, yields};
+  }
 };
 bool plans_before(const QueueOrder& a, const QueueOrder& b);
 
@@ -51,7 +58,7 @@ struct Waiting {
   bool in_repair = false;  // WorkloadState describes this.
 
   QueueOrder order() const {
-    return {evicted_at.value_or(workload->created), workload.get(), grows, due, recovers};
+    return QueueOrder::of(evicted_at.value_or(workload->created), *workload, grows, due, recovers);
   }
 };
 
@@ -115,7 +122,7 @@ struct WindowItem {
   bool may_reserve(std::int64_t now) const { return competes || due <= now; }
 
   QueueOrder order() const {
-    return {evicted_at.value_or(workload->created), workload.get(), grows, due, recovers};
+    return QueueOrder::of(evicted_at.value_or(workload->created), *workload, grows, due, recovers);
   }
 };
 

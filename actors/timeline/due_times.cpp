@@ -33,6 +33,7 @@ std::int64_t DueTimes::of(const Workload& workload, std::int64_t since) const {
           Wide{workload.limit} * profile_.work_weight * std::min(gpus, all) / all -
           (gpus > profile_.large_gpus ? profile_.head_start : 0);
   }
+  if (profile_.max_delay > 0) due = std::min(due, Wide{since} + profile_.max_delay);
   return static_cast<std::int64_t>(std::clamp<Wide>(due, INT64_MIN + 1, INT64_MAX));
 }
 

@@ -32,6 +32,7 @@ profiles:
     maxWait: 10m                    # the limit of Wait; 0s means no limit
     openSlots: Move                 # Preempt | Hold | Move
     protectedGpus: 0                # a gang of this size displaces smaller ones for a lost node; 0 means none
+    successorWindow: 0s             # a protected gang that is submitted again this soon gets its room back
   preemption:                       # where the queues' policies allow it
     victims: Kueue                  # LeastAtRisk | Fewest | Kueue
     maxPatience: 0s                 # a gang waits at most this long for free room before it evicts
@@ -49,6 +50,7 @@ profiles:
     largeGpus: 64                   # a gang with more GPUs is large
     headStart: 48h                  # a large gang with a limit is due this much earlier
     noLimitDelay: 24h               # a gang without a limit is due this long after its arrival
+    maxDelay: 0s                    # no gang is due later than this; 0s means no bound
     maxOverrun: 1h                  # this long after its limit, a gang counts as having none
     maxGuess: 72h                   # no reservation waits for a gang without a limit that has run this long
   flavorWithoutRequests: false      # true: a pod set without requests takes a flavor of its gang or queue

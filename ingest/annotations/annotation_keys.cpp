@@ -58,6 +58,7 @@ const std::vector<std::string>& known_labels() {
       "kueue.x-k8s.io/prebuilt-workload-name",
       "kueue.x-k8s.io/priority-class",
       "kueue.x-k8s.io/queue-name",
+      std::string(annotation::kRunLabel),
   };
   return kKnown;
 }
@@ -65,7 +66,7 @@ const std::vector<std::string>& known_labels() {
 /// Keys that are read from a job alone, and not from the templates in it.
 constexpr std::string_view kJobLabels[] = {
     "kueue.x-k8s.io/max-exec-time-seconds", "kueue.x-k8s.io/prebuilt-workload-name",
-    "kueue.x-k8s.io/priority-class", "kueue.x-k8s.io/queue-name"};
+    "kueue.x-k8s.io/priority-class", "kueue.x-k8s.io/queue-name", annotation::kRunLabel};
 constexpr std::string_view kJobAnnotations[] = {
     annotation::kAdmissionGatedBy, annotation::kCompletionsEqual,   annotation::kElastic,
     annotation::kMinParallelism,   annotation::kCheckpointInterval, annotation::kMaxPatience};

@@ -27,6 +27,8 @@ void read_preemption_hints(const ObjectHeader& header, core::Workload& workload)
     const std::string_view text = header.annotation(hint.key);
     if (hint.accepts(text)) workload.*hint.member = config::parse_any_duration(text).value();
   }
+  if (const std::string_view run = header.label(annotation::kRunLabel); !run.empty())
+    workload.run = run;
 }
 
 bool is_service_kind(std::string_view group, std::string_view kind) {

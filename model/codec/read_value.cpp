@@ -171,6 +171,7 @@ template bool read_value(std::string_view&, AdmittedTerms&);
 template bool read_value(std::string_view&, GangOrder&);
 template bool read_value(std::string_view&, InheritedUse&);
 template bool read_value(std::string_view&, BudgetChanges&);
+template bool read_value(std::string_view&, HandoverList&);
 template bool read_value(std::string_view&, StoredObject&);
 template bool read_value(std::string_view&, UseRecord&);
 template bool read_value(std::string_view&, WorkloadState&);

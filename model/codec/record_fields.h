@@ -56,8 +56,8 @@ inline constexpr auto kFields<BrokenHost> = fields<BrokenHost>(
 
 template <>
 inline constexpr auto kFields<PreemptedBy> = fields<PreemptedBy>(
-    field("origin", &PreemptedBy::origin), field("reason", &PreemptedBy::reason),
-    field("workload", &PreemptedBy::workload));
+    field("isSuccessor", &PreemptedBy::is_successor), field("origin", &PreemptedBy::origin),
+    field("reason", &PreemptedBy::reason), field("workload", &PreemptedBy::workload));
 
 template <>
 inline constexpr auto kFields<FinishedPods> = fields<FinishedPods>(
@@ -96,6 +96,7 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("managed", &WorkloadState::managed), field("message", &WorkloadState::message),
     field("moves", &WorkloadState::moves), field("ofPods", &WorkloadState::of_pods),
     field("overdue", &WorkloadState::overdue), field("passedCheck", &WorkloadState::passed_check),
+    field("predecessor", &WorkloadState::predecessor),
     field("preempted", &WorkloadState::preempted), field("promise", &WorkloadState::promise),
     field("queuedAt", &WorkloadState::queued_at, INT64_MIN),
     field("readyWithdrawn", &WorkloadState::ready_withdrawn),
@@ -125,17 +126,27 @@ inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("admittedAt", &GangOrder::admitted_at, INT64_MIN), field("avoid", &GangOrder::avoid),
     field("check", &GangOrder::check), field("evicting", &GangOrder::evicting),
     field("facts", &GangOrder::facts), field("lostNode", &GangOrder::in_repair),
-    field("promise", &GangOrder::promise), field("reason", &GangOrder::reason),
-    field("requeueAt", &GangOrder::requeue_at, INT64_MIN), field("requeues", &GangOrder::requeues),
-    field("shed", &GangOrder::shed), field("started", &GangOrder::started),
-    field("terms", &GangOrder::terms), field("uid", &GangOrder::uid),
-    field("what", &GangOrder::what), field("workload", &GangOrder::workload));
+    field("predecessor", &GangOrder::predecessor), field("promise", &GangOrder::promise),
+    field("reason", &GangOrder::reason), field("requeueAt", &GangOrder::requeue_at, INT64_MIN),
+    field("requeues", &GangOrder::requeues), field("shed", &GangOrder::shed),
+    field("started", &GangOrder::started), field("terms", &GangOrder::terms),
+    field("uid", &GangOrder::uid), field("what", &GangOrder::what),
+    field("workload", &GangOrder::workload));
 template <>
 inline constexpr auto kFields<InheritedUse> = fields<InheritedUse>(field("use",
                                                                          &InheritedUse::use));
 template <>
 inline constexpr auto kFields<BudgetChanges> = fields<BudgetChanges>(field("budgetCounts",
                                                                            &BudgetChanges::counts));
+template <>
+inline constexpr auto kFields<Handover> = fields<Handover>(field("ended", &Handover::ended),
+                                                           field("gpus", &Handover::gpus),
+                                                           field("origin", &Handover::origin),
+                                                           field("run", &Handover::run),
+                                                           field("taken", &Handover::is_taken));
+template <>
+inline constexpr auto kFields<HandoverList> = fields<HandoverList>(field("handovers",
+                                                                         &HandoverList::handovers));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
     field("anew", &StoredObject::anew), field("apiVersion", &StoredObject::api_version),

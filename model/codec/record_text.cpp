@@ -34,6 +34,7 @@ template std::string text_of_value(const StoredObject&);
 template std::string text_of_value(const GangOrder&);
 template std::string text_of_value(const InheritedUse&);
 template std::string text_of_value(const BudgetChanges&);
+template std::string text_of_value(const HandoverList&);
 template std::string text_of_value(const AdmittedTerms&);
 template std::string text_of_value(const UseRecord&);
 

@@ -20,7 +20,7 @@ namespace tessera::core {
 void append_decisions_text(const CycleRecord& record, std::string& text);
 
 /// The text of an Input, Workload, Admission, PodRecord,
-/// WorkloadState, StoredObject, UseRecord, GangOrder, InheritedUse, BudgetChanges.
+/// WorkloadState, StoredObject, UseRecord, GangOrder, InheritedUse, BudgetChanges, HandoverList.
 template <class T>
 std::string text_of_value(const T& value);
 /// Takes one of the last six off the front of a text that this program wrote. False:

@@ -164,6 +164,14 @@ inline constexpr auto kFields<RepairTerms> = fields<RepairTerms>(
     field("withoutFailure", &RepairTerms::without_failure));
 
 template <>
+inline constexpr auto kNames<Predecessor::Outcome> = Predecessor::kOutcomeNames;
+template <>
+inline constexpr auto kFields<Predecessor> = fields<Predecessor>(
+    field("ended", &Predecessor::ended), field("gpus", &Predecessor::gpus),
+    field("origin", &Predecessor::origin), field("outcome", &Predecessor::outcome),
+    field("yieldsUntil", &Predecessor::yields_until));
+
+template <>
 inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     left_out(&WorkloadStatus::holds_reservation),  // WorkloadState::starts_at stores it.
     field("admission", &WorkloadStatus::admission),
@@ -174,7 +182,8 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("limitIsEnforced", &WorkloadStatus::limit_is_enforced),
     field("lostNode", &WorkloadStatus::in_repair),
     field("lostSince", &WorkloadStatus::lost_since, INT64_MIN),
-    field("podsReady", &WorkloadStatus::pods_ready), field("promise", &WorkloadStatus::promise),
+    field("podsReady", &WorkloadStatus::pods_ready),
+    field("predecessor", &WorkloadStatus::predecessor), field("promise", &WorkloadStatus::promise),
     field("protection", &WorkloadStatus::protection),
     field("queuedSince", &WorkloadStatus::queued_since, INT64_MIN),
     field("quotaReserved", &WorkloadStatus::quota_reserved),
@@ -215,8 +224,8 @@ inline constexpr auto kFields<Workload> = fields<Workload>(
     field("priorityClass", &Workload::priority_class), field("queue", &Workload::queue),
     field("queueIsKai", &Workload::queue_is_kai), field("quotaRequests", &Workload::quota_requests),
     field("replaces", &Workload::replaces), field("resourcesFault", &Workload::resources_fault),
-    field("settled", &Workload::settled), field("status", &Workload::status),
-    field("templates", &Workload::templates), field("uid", &Workload::uid),
-    field("where", &Workload::where));
+    field("run", &Workload::run), field("settled", &Workload::settled),
+    field("status", &Workload::status), field("templates", &Workload::templates),
+    field("uid", &Workload::uid), field("where", &Workload::where));
 
 }  // namespace tessera::core

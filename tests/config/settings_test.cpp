@@ -29,7 +29,7 @@ TEST(Settings, AFilesOwnProfileNamedBackfillKeepsItsMeaning) {
 
 TEST(Settings, BuiltInProfilesAreTheDocumentedOnes) {
   const Settings settings = built_in_settings();
-  ASSERT_EQ(settings.profiles.size(), 5u);
+  ASSERT_EQ(settings.profiles.size(), 6u);
   EXPECT_TRUE(settings.find_profile("backfill")->backfill);
   EXPECT_EQ(settings.find_profile("goodput")->max_patience, 7'200'000'000'000);
   const Profile& kueue = *settings.find_profile("kueue");
@@ -456,9 +456,13 @@ TEST(Settings, FilesOfEarlierVersionsKeepTheirProfiles) {
   EXPECT_NE(again.find_profile("backfill"), nullptr);
 }
 
-TEST(Settings, OnlyLongJobsProtectsGangs) {
-  for (const Profile& each : built_in_settings().profiles)
-    EXPECT_EQ(each.protected_gpus, each.name == "long-jobs" ? 512 : 0) << each.name;
+TEST(Settings, OnlyTwoProfilesProtectGangsAndOnlyGeneralHasHandovers) {
+  for (const Profile& each : built_in_settings().profiles) {
+    const bool is_general = each.name == "general";
+    EXPECT_EQ(each.protected_gpus, is_general || each.name == "long-jobs" ? 512 : 0) << each.name;
+    EXPECT_EQ(each.successor_window, is_general ? kNanosPerHour : 0) << each.name;
+    EXPECT_EQ(each.max_delay, is_general ? 168 * kNanosPerHour : 0) << each.name;
+  }
 }
 
 TEST(Settings, DisplacementNeedsHeldRoomSequentialRoundsAndSlotsThatPreempt) {

@@ -293,9 +293,12 @@ bool Backfill::binds(const Reservation& reservation, const Borrower& gang) const
   if (gang.end <= time_of(*reservation.start)) return false;
   const Blocked& holder = reservation.holder;
   const Workload& workload = *gang.order.workload;
-  if (gang.order.recovers && workload.priority >= holder.item.workload->priority) return false;
-  // A recovering holder can take its hosts back from this gang, so they need not stand idle.
   const std::int64_t protected_gpus = context_->options->profile.protected_gpus;
+  const bool ignores_holder =
+      gang.order.recovers ||
+      (gang.order.yields && !holder.item.workload->has_protected_size(protected_gpus));
+  if (ignores_holder && workload.priority >= holder.item.workload->priority) return false;
+  // A recovering holder can take its hosts back from this gang, so they need not stand idle.
   if (holder.item.recovers && may_displace(*holder.item.workload, protected_gpus) &&
       is_displaceable(workload, *holder.item.workload, protected_gpus))
     return false;
