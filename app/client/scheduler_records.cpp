@@ -7,6 +7,7 @@
 
 #include "app/console/command_error.h"
 #include "ingest/annotations/annotation_keys.h"
+#include "output/json/predecessor_json.h"
 #include "server/kubernetes/reading/gang_record.h"
 #include "topology/text/wording.h"
 
@@ -55,6 +56,7 @@ RecordedGang recorded_gang(const api::Json& gang) {
   record.reason = text("status.reason");
   record.message = text("status.message");
   record.outcome = outcome_of_gang(phase, record);
+  record.predecessor = output::predecessor_of(api::at(gang, "status.predecessor"));
   record.cluster_queue = text("status.admission.clusterQueue");
   if (const std::string profile = text("status.requeueState.profile"); !profile.empty())
     record.profile = profile;
@@ -234,7 +236,8 @@ std::optional<output::WaitRecord> record_of_server(const ServerFlags& flags,
                                 api::text_at(told, "message"),
                                 api::text_at(told, "profile"),
                                 api::text_at(told, "clusterQueue"),
-                                api::text_at(told, "podSet")};
+                                api::text_at(told, "podSet"),
+                                output::predecessor_of(api::at(told, "predecessor"))};
   }
   return std::nullopt;
 }

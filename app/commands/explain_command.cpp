@@ -108,16 +108,21 @@ class Inquiry {
   std::string ask_input() {
     session_ = open_session(flags_.run, flags_.input, messages_, exit_);
     const std::vector<std::size_t> list = unplaced();
-    start_engine();
-    describe_input(list);
     const auto workload = find_explained(inventory(), name_, namespace_name_);
-    if (!workload) return refuse(workload.error());
-    const std::optional<Decision> decision = decide(*workload, list);
-    const bool asks_server = flags_.input.reads_server() && !supposes_a_change() &&
+    const bool asks_server = workload && flags_.input.reads_server() && !supposes_a_change() &&
                              flags_.input.cluster.empty() && flags_.run.config.empty();
     const auto record =
         asks_server ? record_of_server(flags_.input.server, inventory().workloads[*workload])
                     : std::nullopt;
+    if (record) {
+      core::WorkloadStatus& status = session_.input->inventory.workloads[*workload].status;
+      status.predecessor = record->predecessor;
+      status.in_repair = core::is_continued(record->predecessor);
+    }
+    start_engine();
+    describe_input(list);
+    if (!workload) return refuse(workload.error());
+    const std::optional<Decision> decision = decide(*workload, list);
     if (record && !(decision && record->agrees_with(*decision)))
       return recorded_text(*record, engine_->competition(*workload));
     return computed_text(*workload, decision, {});
@@ -142,7 +147,10 @@ class Inquiry {
     session_ = open_session(flags_.run, input, messages_, exit_);
     read_past_use();
     for (core::Workload& each : session_.input->inventory.workloads) {
-      if (const RecordedGang* gang = gangs.of(each)) each.status.in_repair = gang->in_repair;
+      const RecordedGang* gang = gangs.of(each);
+      if (gang == nullptr) continue;
+      each.status.in_repair = gang->in_repair;
+      each.status.predecessor = gang->record.predecessor;
     }
     const auto workload = find_explained(inventory(), name_, namespace_name_);
     tell_own_faults(workload ? inventory().workloads[*workload].origin.name

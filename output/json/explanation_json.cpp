@@ -11,6 +11,7 @@
 #include "output/json/json_text.h"
 #include "output/json/placed_assignment.h"
 #include "output/json/pod_set_json.h"
+#include "output/json/predecessor_json.h"
 #include "output/json/use_json.h"
 #include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
@@ -247,6 +248,7 @@ void add_start(const Evidence& evidence, Json& out) {
     for (std::size_t i = 0; i < std::min(kMostGangsNamed, start->in_the_way.size()); ++i)
       own["after"].push_back(start->in_the_way[i]->key());
   }
+  if (evidence.due) out["due"] = ingest::timestamp_text(*evidence.due);
   if (const auto& patient = evidence.patient) {
     Json& own = out["patience"] = {{"costGpuHours", patient->gpu_hours},
                                    {"until", ingest::timestamp_text(patient->until)},
@@ -266,6 +268,8 @@ Json explanation(const ClusterView& cluster, const Decision& decision, const Evi
   const core::Workload& workload = cluster.workload(decision.workload);
   Json out = explanation_head(cluster, decision);
   if (!workload.not_honoured.empty()) out["notHonoured"] = workload.not_honoured;
+  if (workload.status.predecessor)
+    out["predecessor"] = predecessor_json(*workload.status.predecessor);
   add_preemption(cluster, decision, out);
   if (decision.outcome == core::Outcome::kPlaced) {
     for (std::size_t i = 0; i < decision.pod_sets.size(); ++i) {
@@ -428,6 +432,7 @@ Json explanation_json(const WaitRecord& record, const core::Competition& competi
   out["kueueReason"] = record.kueue_reason();
   out["kueueMessage"] = message;
   if (!record.pod_set.empty()) out["podSet"] = record.pod_set;
+  if (record.predecessor) out["predecessor"] = predecessor_json(*record.predecessor);
   out["nodesLookedAt"] = 0;
   for (const char* list : {"withoutRoom", "leftOut", "remedies", "tried"})
     out[list] = Json::array();

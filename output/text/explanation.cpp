@@ -6,6 +6,7 @@
 
 #include "actors/explain/tree_evidence.h"
 #include "ingest/annotations/group_annotations.h"
+#include "ingest/fields/timestamp.h"
 #include "ingest/objects/not_honoured.h"
 #include "model/nvlink_domains.h"
 #include "output/text/binding_text.h"
@@ -253,6 +254,9 @@ std::string head_text(const ClusterView& cluster, const Decision& decision,
       (options.why_unscheduled.empty() ? " is placed." : " would be placed.")};
   if (decision.outcome != Outcome::kPlaced)
     lines = summary(cluster, decision, evidence, options.verbose);
+  if (const auto& predecessor = cluster.workload(decision.workload).status.predecessor;
+      predecessor && options.record == nullptr)
+    lines.push_back(predecessor_text(*predecessor, options.now_seconds));
   if (!options.why_unscheduled.empty()) lines.push_back(options.why_unscheduled);
   std::string out, reason(core::reason_name(decision.reason));
   if (options.record != nullptr) {
@@ -321,6 +325,9 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
   const solver::Gang gang = gang_as_planned(workload, evidence);
   std::string out =
       head_text(cluster, decision, evidence, options) + position_line(evidence.competition);
+  if (evidence.due)
+    out += labelled("due",
+                    ingest::timestamp_text(*evidence.due) + " (it reserves no hosts before then)");
   for (std::uint32_t g = 0; g < gang.groups.size(); ++g) {
     out += labelled(g == 0 ? "groups" : "", group_text(gang, g));
   }

@@ -3,6 +3,8 @@
 
 #include <cmath>
 
+#include "config/server_settings.h"
+#include "ingest/fields/timestamp.h"
 #include "output/text/names.h"
 #include "output/text/table.h"
 #include "topology/text/printable.h"
@@ -61,19 +63,42 @@ std::string awaited_text(core::Promise promise, const std::string& namespace_nam
          (promise.waits_for.size() + hidden == 1 ? " has ended" : " have ended");
 }
 
-std::string evicted_text(const std::string& origin, core::PreemptionReason reason) {
-  const bool is_displaced = reason == core::PreemptionReason::kRepair;
-  return "evicted for " + origin + (is_displaced ? ", which has lost a node (" : " (") +
+std::string evicted_text(const std::string& origin, core::PreemptionReason reason,
+                         bool is_successor) {
+  const char* const cause =
+      is_successor ? ", which was submitted again" : ", which has lost a node";
+  return "evicted for " + origin + (reason == core::PreemptionReason::kRepair ? cause : "") + " (" +
          std::string(core::preemption_name(reason)) + ")";
+}
+
+std::string predecessor_text(const core::Predecessor& predecessor,
+                             std::optional<std::int64_t> now_seconds) {
+  using enum core::Predecessor::Outcome;
+  const std::int64_t age = now_seconds.value_or(0) - predecessor.ended / config::kNanosPerSecond;
+  const std::string ended = now_seconds ? age_text(std::max<std::int64_t>(0, age)) + " ago"
+                                        : "at " + ingest::timestamp_text(predecessor.ended);
+  const std::string named = predecessor.origin + ", which ended " + ended;
+  if (predecessor.outcome == kExpired)
+    return "It does not continue " + named + ", because replacement.successorWindow has passed.";
+  if (predecessor.outcome == kTooSmall)
+    return "It does not continue " + named + " and had only " +
+           counted(predecessor.gpus, "GPU", "GPUs") + ".";
+  return "It continues " + named + "." +
+         (predecessor.yields_until == 0
+              ? ""
+              : " A gang that has waited for backfill.maxDelay goes before it.");
 }
 
 std::string victim_lines(const core::ClusterView& cluster,
                          std::span<const core::Eviction> evictions) {
   std::string out;
-  for (const core::Eviction& each : evictions)
+  for (const core::Eviction& each : evictions) {
+    const core::Workload& by = cluster.workload(each.by);
     out += (each.keeps ? counted(each.pods, "pod ", "pods ") : "") +
-           printable(evicted_text(cluster.workload(each.by).origin.display(), each.reason)) +
+           printable(evicted_text(by.origin.display(), each.reason,
+                                  core::is_continued(by.status.predecessor))) +
            ": held until its pods end\n";
+  }
   return out;
 }
 

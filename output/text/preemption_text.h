@@ -17,7 +17,11 @@ std::string awaited_text(const core::Promise& promise);
 /// The same for a reader who may see only the names of that namespace.
 std::string awaited_text(core::Promise promise, const std::string& namespace_name);
 /// "evicted for job/llm (InCohortReclamation)"
-std::string evicted_text(const std::string& origin, core::PreemptionReason reason);
+std::string evicted_text(const std::string& origin, core::PreemptionReason reason,
+                         bool is_successor = false);
+/// Returns whole sentences. A text that is stored gets no `now_seconds`, and has a date for an age.
+std::string predecessor_text(const core::Predecessor& predecessor,
+                             std::optional<std::int64_t> now_seconds = std::nullopt);
 /// A line for each, of a gang that still holds its room.
 std::string victim_lines(const core::ClusterView& cluster,
                          std::span<const core::Eviction> evictions);

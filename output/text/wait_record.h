@@ -16,6 +16,7 @@ struct WaitRecord {
   std::string reason = {}, message = {};
   std::string profile = "default";
   std::string cluster_queue = {}, pod_set = {};  // These are empty if they are not known.
+  core::PredecessorPtr predecessor = {};
 
   /// Returns the message as a sentence about the workload.
   std::string sentence() const;

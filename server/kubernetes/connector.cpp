@@ -109,6 +109,9 @@ class Connector::State : public Mirror::Listener {
   void take(const server::Commit& commit) {
     if (commit.basis) follow(*commit.basis);
     use_store_.take(commit);
+    if (commit.handovers)
+      lease_.handovers().set(*commit.handovers, gangs_.profile().successor_window,
+                             ports_.runtime.wall_time());
     for (const auto& [before, after] : commit.gangs) {
       mirror_.note_requests(after, 1);
       mirror_.note_requests(before, -1);
@@ -235,6 +238,8 @@ class Connector::State : public Mirror::Listener {
         adoptions(mirror_, gangs_.all(), gangs_.profile(), ports_.runtime.wall_time());
     if (!mirror_.budget_counts().empty())
       orders.emplace_back(core::order_with(mirror_.budget_counts()));
+    if (core::HandoverList earlier = lease_.earlier_handovers(); !earlier.handovers.empty())
+      orders.emplace_back(std::move(earlier));
     feed_.order(std::move(orders), visibility_ = visibility(), [this] {
       phase_ = Phase::kLeading;
       gangs_.lead(term_);
@@ -434,11 +439,14 @@ Connector::Connector(Ports ports, const config::ServerSettings& settings)
 Connector::~Connector() = default;
 
 void Connector::take(server::Commit& commit) {
-  if (commit.gangs.empty() && commit.seats.empty() && !commit.basis && commit.use.empty()) return;
+  if (commit.gangs.empty() && commit.seats.empty() && !commit.basis && commit.use.empty() &&
+      !commit.handovers)
+    return;
   server::Commit part;
   part.gangs = std::move(commit.gangs);
   part.seats = std::move(commit.seats);
   part.use = std::move(commit.use);
+  part.handovers = std::move(commit.handovers);
   part.basis = commit.basis;
   part.split_domains = commit.split_domains;
   state_->actor_->post([s = state_.get(), part = std::move(part)] { s->take(part); });

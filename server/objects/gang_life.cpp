@@ -117,6 +117,7 @@ std::string_view broken_invariant(const core::WorkloadState& gang) {
       {!gang.evicting || gang.eviction, "an eviction has a reason"},
       {!holds || gang.evicting || !gang.eviction, "an admission ends the last eviction"},
       {!gang.promise || can_use_its_promise(gang), "a gang can use its promise"},
+      {gang.in_repair || !core::is_continued(gang.predecessor), "a successor is in repair"},
   };
   for (const auto& [is_true, invariant] : invariants) {
     if (!is_true) return invariant;
@@ -139,7 +140,7 @@ void admit(core::WorkloadState& gang, const core::Admitted& admitted, std::int64
   gang.requeue_at = INT64_MIN;
   gang.avoid.clear();
   // In a cluster, the admission may still be withdrawn, so the connector says when it runs.
-  gang.in_repair = gang.in_repair && gang.managed;
+  if (!gang.in_repair || !gang.managed) end_repair(gang);
   if (gang.managed) gang.facts.admitted_limit = gang.workload->limit;
   // This saves the connector a report before it releases the pods.
   if (gang.admission->pods() >= gang.workload->total_pods()) gang.facts.never_preempts = false;
@@ -159,6 +160,8 @@ void adopt(core::WorkloadState& gang, const core::GangOrder& record, std::int64_
   gang.avoid = record.avoid;
   set_active(gang, record.active);
   gang.in_repair = record.in_repair && record.active;
+  gang.predecessor =
+      core::is_continued(record.predecessor) == gang.in_repair ? record.predecessor : nullptr;
   gang.requeues = record.requeues;
   gang.requeue_at = record.requeue_at;
   if (record.admission) {
@@ -341,8 +344,8 @@ void begin_eviction(core::WorkloadState& gang, const core::LifeChange& change, s
   drop_useless_promise(gang);
   gang.eviction = change.reason;
   gang.eviction_began = now;
-  gang.in_repair = (gang.in_repair && gang.managed) ||
-                   core::is_loss_of_node(change.reason, *gang.workload, gang.facts.repair);
+  if (!gang.in_repair || !gang.managed) end_repair(gang);
+  if (core::is_loss_of_node(change.reason, *gang.workload, gang.facts.repair)) begin_repair(gang);
   gang.requeues = change.requeues + (change.reason == core::EvictionReason::kBindTimeout ? 1 : 0);
   gang.requeue_at = change.requeue_at;
 }
@@ -400,6 +403,17 @@ void forget_backoff(core::WorkloadState& gang) {
 
 void begin_repair(core::WorkloadState& gang) { gang.in_repair = true; }
 
-void end_repair(core::WorkloadState& gang) { gang.in_repair = false; }
+void end_repair(core::WorkloadState& gang) {
+  gang.in_repair = false;
+  gang.predecessor = nullptr;
+}
+
+void follow_predecessor(core::WorkloadState& gang, core::PredecessorPtr predecessor) {
+  begin_transition("follow_predecessor", gang, {Phase::kWaiting});
+  // The engine hears of a gang whose workload is another object.
+  gang.workload = std::make_shared<core::Workload>(*gang.workload);
+  gang.in_repair = core::is_continued(predecessor);
+  gang.predecessor = std::move(predecessor);
+}
 
 }  // namespace tessera::live

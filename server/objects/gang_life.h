@@ -78,5 +78,7 @@ void forget_backoff(core::WorkloadState& gang);
 /// The repair outlasts the admission. An eviction for a lost node begins one too.
 void begin_repair(core::WorkloadState& gang);
 void end_repair(core::WorkloadState& gang);
+/// The waiting gang has taken a handover, which begins a repair, or it has missed one.
+void follow_predecessor(core::WorkloadState& gang, core::PredecessorPtr predecessor);
 
 }  // namespace tessera::live

@@ -86,6 +86,7 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   kept.checkpoint_interval = read.checkpoint_interval;
   kept.max_patience = read.max_patience;
   kept.is_service = read.is_service;
+  kept.run = read.run;
   if (cause.changed && read.queue == kept.queue) kept.preemptible = read.preemptible;
   const bool named = read.priority_class != kept.priority_class || gang.stored ||
                      (gang.edits && gang.edits->priority);
@@ -313,6 +314,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   status.promise = gang.promise;
   status.in_repair = gang.in_repair;
+  status.predecessor = gang.predecessor;
   if (gang.admissions > 0 || gang.managed) status.queued_since = gang.queued_since();
   status.protection = std::max(status.protection, gang.facts.protection);
   status.suspect_nodes = gang.facts.suspect_nodes;
@@ -358,7 +360,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
 
 std::shared_ptr<const core::Workload> engine_form(const core::WorkloadState& gang) {
   if (!gang.admission && gang.admissions == 0 && !gang.managed && !gang.deactivated &&
-      !gang.promise && gang.starts_at == INT64_MIN)
+      !gang.promise && !gang.predecessor && gang.starts_at == INT64_MIN)
     return gang.workload;
   return std::make_shared<core::Workload>(engine_workload(gang));
 }

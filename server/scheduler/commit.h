@@ -69,6 +69,7 @@ struct Commit {
   };
   std::vector<GangChange> gangs;
   std::vector<core::GangSeat> seats;
+  std::optional<std::vector<core::Handover>> handovers;  // This has all of them after a change.
 };
 
 /// Of Scheduler::everything(): the hash that /statez tells.

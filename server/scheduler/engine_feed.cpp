@@ -487,7 +487,8 @@ void EngineFeed::take_preemption(const core::RefusedWorkload& refused) {
         victim.held.workload->status.protection == core::Protection::kUnlessReclaimed;
     if (victim.already && !needs_deletion) continue;
     core::WorkloadState& gang = gangs_.edit(keys_.at(victim.held.gang));
-    live::choose_as_victim(gang, {key->second, refused.workload->origin.display(), victim.reason});
+    live::choose_as_victim(gang, {key->second, refused.workload->origin.display(), victim.reason,
+                                  core::is_continued(refused.workload->status.predecessor)});
     live::set_promise(gang, preemption->is_held ? victim.promise : nullptr);
     if (victim.shed) live::shed(gang, victim.shed);
   }

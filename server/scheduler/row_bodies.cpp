@@ -101,6 +101,7 @@ std::string order_row_text(const core::Order& order) {
                                                .admission = back->admission,
                                                .in_repair = back->has_unhealthy_nodes});
   if (const auto* use = std::get_if<core::InheritedUse>(&order)) return core::text_of_value(*use);
+  if (const auto* list = std::get_if<core::HandoverList>(&order)) return core::text_of_value(*list);
   const auto* budgets = std::get_if<core::BudgetChanges>(&order);
   return budgets != nullptr ? core::text_of_value(*budgets)
                             : core::text_of_value(std::get<core::GangOrder>(order));
@@ -119,7 +120,17 @@ Result<core::Order> read_order_row(std::string_view body, const live::WorkloadSt
   }
   if (core::InheritedUse order; is_text_of(order) && order.use) return order;
   if (core::BudgetChanges order; is_text_of(order)) return order;
+  if (Result<core::HandoverList> order = read_handovers_row(body)) return *std::move(order);
   return fail(ErrorCode::kInternal, "it holds no order");
+}
+
+Result<core::HandoverList> read_handovers_row(std::string_view body) {
+  core::HandoverList list;
+  const auto has_wrong_time = [](const core::Handover& each) { return each.ended < 0; };
+  if (!core::read_value(body, list) || !body.empty() ||
+      std::any_of(list.handovers.begin(), list.handovers.end(), has_wrong_time))
+    return fail(ErrorCode::kInternal, "it holds no handovers");
+  return list;
 }
 
 Result<core::UseRecord> read_use_row(std::string_view body) {

@@ -34,6 +34,7 @@ std::string order_row_text(const core::Order& order);
 /// A TakeBack is stored as a GangOrder, so only its gang shows which of the two a row is.
 Result<core::Order> read_order_row(std::string_view body, const live::WorkloadStore& gangs);
 Result<core::UseRecord> read_use_row(std::string_view body);
+Result<core::HandoverList> read_handovers_row(std::string_view body);
 /// Of a body with one key.
 std::string only_value(const Row& row);
 

@@ -13,6 +13,7 @@
 #include "server/objects/gang_life.h"
 #include "server/scheduler/evictions.h"
 #include "server/scheduler/row_bodies.h"
+#include "server/scheduler/successions.h"
 
 namespace tessera::server {
 namespace {
@@ -86,8 +87,9 @@ Result<void> Scheduler::configure(Setup setup) {
   objects_.gangs().watch_recovery(settings_->pods_ready &&
                                   settings_->pods_ready->recovery_timeout > 0);
   hosts_ = {};
-  if (!setup_.places()) {  // Only the leader's ledger and budgets count.
+  if (!setup_.places()) {  // Only the leader's ledger, handovers and budgets count.
     use_ = {};
+    handovers_ = {};
     has_inherited_use_ = false;
     commit_.clears_use = true;
     commit_.use.clear();
@@ -209,6 +211,10 @@ bool Scheduler::follow(const core::Order& any) {
     take_budget_counts(budgets->counts);
     return true;
   }
+  if (const auto* earlier = std::get_if<core::HandoverList>(&any)) {
+    inherit_handovers(handovers_, *earlier, objects_.gangs());
+    return has_new_handovers_ = true;
+  }
   const auto& order = std::get<core::GangOrder>(any);
   if (!objects_.take(order, now_)) return false;
   if (order.what == core::GangOrder::What::kEvict)
@@ -301,14 +307,16 @@ void Scheduler::turn() {
   note_pods(derived);
   if (std::exchange(has_new_budget_counts_, false))
     derived.inputs.emplace_back(core::BudgetUpdate{budget_counts_});
+  const std::size_t advance_row = commit_.rows.size() - 1;
   const auto read_again = [&](const std::vector<std::string>& released) {
-    commit_.rows.back().body = AdvanceRow{derived.hash, released}.text();
+    commit_.rows[advance_row].body = AdvanceRow{derived.hash, released}.text();
     live::Derived again = objects_.read_again(released);
     note_pods(again);
     return std::move(again.inputs);
   };
   if (setup_.places()) {
     objects_.gangs().replace_slices(now_);
+    write_handovers();
     if (!setup_.manages_pods()) hosts_.mark(objects_, cluster, now_, !feed_);
   }
   EngineFeed::Turn turn{now_, setup_.places(),
@@ -352,6 +360,15 @@ EngineSetup Scheduler::engine_setup() const {
   engine.options.budget_counts = budget_counts_;
   if (setup_.role == ClusterRole::kObserver) engine.options.fair_use.reset();
   return engine;
+}
+
+void Scheduler::write_handovers() {
+  const SuccessionTurn turn{*settings_->find_profile(setup_.profile), now_,
+                            setup_.manages_pods() || settings_->pods_ready,
+                            std::exchange(has_new_handovers_, false)};
+  const core::HandoverList changed = hand_over(handovers_, objects_.gangs(), turn);
+  if (!changed.handovers.empty()) add_row("handovers", core::text_of_value(changed));
+  if (!changed.handovers.empty() || turn.has_new_handovers) commit_.handovers = handovers_.all();
 }
 
 void Scheduler::write_use() {
@@ -448,6 +465,7 @@ Snapshot Scheduler::snapshot() {
   for (const auto& [id, effect] : effects_) out.effects.push_back(effect);
   out.use = use_.record();
   out.budgets = core::order_with(*budget_counts_);
+  out.handovers = {handovers_.all()};
   return out;
 }
 
@@ -505,6 +523,10 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
   if (!settings_) return fail(ErrorCode::kInternal, "no settings come before it");
   if (row.kind == "usage")
     return read_use_row(row.body).map([&](const core::UseRecord& each) { use_.apply(each); });
+  if (row.kind == "handovers")
+    return read_handovers_row(row.body).map([&](const core::HandoverList& list) {
+      for (const core::Handover& each : list.handovers) handovers_.put(each);
+    });
   if (row.kind == "effect")
     return read_effect_row(row.body).map([&](const LifeEvent& each) { open_effect(each); });
   if (holds_gang(row)) {

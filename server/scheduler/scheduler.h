@@ -16,6 +16,7 @@
 #include <string>
 #include <string_view>
 
+#include "actors/gangs/handovers.h"
 #include "server/api/write.h"
 #include "server/scheduler/commit.h"
 #include "server/scheduler/domain_watch.h"
@@ -94,6 +95,7 @@ class Scheduler {
   bool inherit(const core::UseRecord& earlier);
   void take_budget_counts(const std::vector<core::BudgetCount>& changes);
   EngineSetup engine_setup() const;
+  void write_handovers();
   void write_use();
   void write_gangs();
   void write_gang(const std::string& key, const live::GangPtr& was);
@@ -126,6 +128,8 @@ class Scheduler {
   HostWatch hosts_;
   core::UseLedger use_;  // It follows the engine's, and starts the next engine.
   bool has_inherited_use_ = false;
+  core::Handovers handovers_;
+  bool has_new_handovers_ = false;  // No waiting gang has been offered them yet.
   core::BudgetCountsPtr budget_counts_ = std::make_shared<core::BudgetCounts>();
   bool has_new_budget_counts_ = false;  // The engine hears of them in the next turn.
   Drift drift_;

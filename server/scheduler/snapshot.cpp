@@ -52,7 +52,8 @@ Rows Snapshot::next(std::size_t bytes, bool packs) {
   const std::size_t first_gang = 1 + entries.size(), first_effect = first_gang + gangs.size(),
                     use_row = first_effect + effects.size(),
                     budget_row = use_row + (use.entries.empty() ? 0 : 1),
-                    end = budget_row + (budgets.counts.empty() ? 0 : 1);
+                    handover_row = budget_row + (budgets.counts.empty() ? 0 : 1),
+                    end = handover_row + (handovers.handovers.empty() ? 0 : 1);
   for (std::size_t size = 0; size < bytes && given <= end; ++given) {
     Row& row = rows.emplace_back(Row{head.seq, head.cycle, head.time, "", ""});
     if (given == 0) {
@@ -70,9 +71,12 @@ Rows Snapshot::next(std::size_t bytes, bool packs) {
     } else if (given < budget_row) {
       row.kind = "usage";
       row.body = core::text_of_value(use);
-    } else if (given < end) {
+    } else if (given < handover_row) {
       row.kind = "order";
       row.body = core::text_of_value(budgets);
+    } else if (given < end) {
+      row.kind = "handovers";
+      row.body = core::text_of_value(handovers);
     } else {
       row.kind = kBoundary;
       row.body = snapshot_end(hash);

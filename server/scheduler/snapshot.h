@@ -24,8 +24,9 @@ struct Snapshot {
   std::vector<LifeEvent> effects = {};  // not acknowledged
   core::UseRecord use = {};
   core::BudgetChanges budgets = {};  // It has the counts of all disruption budgets.
-  std::size_t given = 0;             // rows so far
-  std::uint64_t hash = 0;            // of these rows; the boundary holds it
+  core::HandoverList handovers = {};
+  std::size_t given = 0;   // rows so far
+  std::uint64_t hash = 0;  // of these rows; the boundary holds it
 
   /// About so many bytes of the next rows. Empty: the last call gave the boundary.
   /// `packs`: long bodies stay compressed, in Row::packed, which only a Journal stores.

@@ -169,7 +169,7 @@ struct Metrics::State {
       family(prometheus::BuildCounter(), registry, "effect_posts_total", "POSTs of effects.");
   prometheus::Family<prometheus::Counter>& displaced =
       family(prometheus::BuildCounter(), registry, "displaced_workloads_total",
-             "Evictions for a gang that has lost a node.");
+             "Evictions for a gang that has lost a node or was submitted again.");
   prometheus::Family<prometheus::Counter>& stalled =
       family(prometheus::BuildCounter(), registry, "stalled_gpu_seconds_total",
              "The GPU time for which gangs have stood still because they lost a node.");

@@ -11,6 +11,7 @@ namespace {
 
 /// A gang that has more than its minimum goes on working while a slot is open.
 std::int64_t stalled_gpus(const core::WorkloadState& gang) {
+  if (core::is_continued(gang.predecessor)) return 0;
   if (!gang.admission) return gang.in_repair ? gang.workload->least_gpus() : 0;
   const core::RepairTerms& terms = gang.facts.repair;
   const bool lacks_node =

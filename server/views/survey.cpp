@@ -13,6 +13,7 @@
 #include "output/json/json_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"
+#include "output/text/preemption_text.h"
 #include "output/text/replacement_text.h"
 #include "output/text/state_text.h"
 #include "output/text/summary.h"
@@ -94,6 +95,8 @@ output::WaitRecord wait_record(const core::WorkloadState& gang, const config::Pr
   if (!gang.message.empty()) record.message += ": " + gang.message;
   if (gang.facts.obstacle == core::Reason::kAffinity)
     record.message += "; other pods keep it away from some nodes";
+  record.predecessor = gang.predecessor;
+  if (gang.predecessor) record.message += ". " + output::predecessor_text(*gang.predecessor);
   return record;
 }
 

@@ -61,11 +61,30 @@ spec:
                 description: The number of racks that the admission uses.
                 type: integer
               lostNode:
-                description: The gang is in repair. It has lost a node, and has not run whole since.
+                description: The gang is in repair. It has lost a node or continues its predecessor, and has not run whole since.
                 type: boolean
               recovering:
-                description: The gang has lost a node and has at least replacement.protectedGpus GPUs, so it goes first and may evict smaller gangs.
+                description: The gang is in repair and has at least replacement.protectedGpus GPUs, so it goes first and may evict smaller gangs.
                 type: boolean
+              predecessor:
+                description: The last job of the gang's run, if it ended recently.
+                type: object
+                properties:
+                  name:
+                    description: Its kind and name, as in job/train.
+                    type: string
+                  gpus:
+                    description: The GPUs of its minimum size.
+                    type: integer
+                  endedAt:
+                    description: When it ended.
+                    type: string
+                  outcome:
+                    description: Continued if the gang gets its room back, and otherwise Expired or TooSmall.
+                    type: string
+                  yieldsUntil:
+                    description: The gangs that are due until this time go first, because a protected one has waited for backfill.maxDelay.
+                    type: string
               provisioning:
                 description: The gang's attempts to get nodes through a ProvisioningRequest.
                 type: object

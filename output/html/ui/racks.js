@@ -104,7 +104,7 @@ function switches(data, parameters) {
 function repairLines(repairs) {
   const lines = repairs.slice(0, MOST_REPAIRS).map(({ workload, origin, state }) => element("p", {},
     workloadLink(workload, origin), " is ", element("span", { class: "bad" }, state.toLowerCase()),
-    state === "Damaged" ? ": it lacks nodes. " : ": it lost a node, and has not run since. ", link(address("racks", { workload }), "Show its racks")));
+    state === "Damaged" ? ": it lacks nodes. " : ": it lost a node or was submitted again, and has not run since. ", link(address("racks", { workload }), "Show its racks")));
   return [...lines, repairs.length > lines.length && element("p", {}, `And ${count(repairs.length - lines.length)} more are damaged or recovering.`)];
 }
 

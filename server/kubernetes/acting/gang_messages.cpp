@@ -66,7 +66,7 @@ std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReas
     return output::evicted_text(by.workload.starts_with(gang.workload->namespace_name + "/")
                                     ? name
                                     : "a gang of another namespace",
-                                by.reason);
+                                by.reason, by.is_successor);
   }
   return std::string(core::eviction_sentence(reason));
 }
@@ -74,9 +74,10 @@ std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReas
 std::string recovery_clause(const core::WorkloadState& gang, std::int64_t protected_gpus) {
   const bool displaces = gang.in_repair && !gang.cluster_queue.empty() &&
                          core::may_displace(*gang.workload, protected_gpus);
-  return displaces ? ". It has lost a node, and may evict gangs with fewer than " +
-                         counted(protected_gpus, "GPU", "GPUs") + "."
-                   : "";
+  const std::string right =
+      "may evict gangs with fewer than " + counted(protected_gpus, "GPU", "GPUs") + ".";
+  if (!gang.predecessor) return displaces ? ". It has lost a node, and " + right : "";
+  return ". " + output::predecessor_text(*gang.predecessor) + (displaces ? " It " + right : "");
 }
 
 std::string admitted_note(const Name& gang, const core::Admission& admission, std::int64_t racks) {

@@ -2,6 +2,7 @@
 #include "server/kubernetes/acting/supervisor.h"
 
 #include "actors/capacity/state_hash.h"
+#include "actors/gangs/handovers.h"
 #include "actors/slots/gang_rules.h"
 #include "server/kubernetes/acting/gang_messages.h"
 #include "server/kubernetes/acting/repair_terms.h"
@@ -398,8 +399,11 @@ Directive Supervisor::ending(const core::WorkloadState& gang, const core::NextSt
 
 Directive Supervisor::go_on(const core::WorkloadState& gang, const core::NextStep& next,
                             const core::GangCondition& condition) {
-  const bool only_batch_jobs = shared_.settings.pods_ready_scope != "All";
-  if (shared_.waits_for_ready && !gang.started &&
+  const bool only_batch_jobs =
+      shared_.waits_for_ready && shared_.settings.pods_ready_scope != "All";
+  const bool start_matters =
+      shared_.waits_for_ready || core::uses_handovers(*gang.workload, shared_.profile);
+  if (start_matters && !gang.started &&
       counts_as_ready(mirror_, gang, slots_, census_, only_batch_jobs))
     return {order_to(What::kStarted)};
   Directive out{.holds = true, .fence = pods_to_fence(slots_)};

@@ -50,6 +50,7 @@ Request Lease::write_request(const Seen& old, const std::string& holder) const {
   lease["metadata"]["annotations"].erase(kUnsavedUseAnnotation);
   if (const std::int64_t since = unsaved_use_since_)
     lease["metadata"]["annotations"][kUnsavedUseAnnotation] = ingest::timestamp_text(since);
+  handovers_.write(lease["metadata"]["annotations"], ports_.runtime.wall_time());
   api::Json& spec = lease["spec"];
   spec["holderIdentity"] = holder;
   spec["leaseDurationSeconds"] =
@@ -69,6 +70,12 @@ void Lease::start() {
 std::string Lease::holder() const {
   const std::lock_guard lock(mutex_);
   return seen_.holder;
+}
+
+core::HandoverList Lease::earlier_handovers() const {
+  const std::lock_guard lock(mutex_);
+  return HandoverNote::read(api::at(api::json_of(seen_.text), "metadata.annotations"),
+                            ports_.runtime.wall_time());
 }
 
 void Lease::read() {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "config/server_settings.h"
+#include "server/kubernetes/leading/handover_note.h"
 #include "server/kubernetes/ports/api_client.h"
 
 namespace tessera::kubernetes {
@@ -46,6 +47,10 @@ class Lease {
   /// Each renewal notes that the stored ledger has been out of date since that wall time. 0 ends
   /// that.
   void note_unsaved_use(std::int64_t since) { unsaved_use_since_ = since; }
+  /// Returns the handovers that an earlier leader has noted, until this one notes its own.
+  core::HandoverList earlier_handovers() const;
+  /// Each renewal writes this note.
+  HandoverNote& handovers() { return handovers_; }
   /// Calls `confirmed` once a GET that is sent after this call has shown that this process leads.
   /// One GET serves all who wait.
   void confirm(std::function<void()> confirmed);
@@ -85,6 +90,7 @@ class Lease {
   bool lost_ = false, confirming_ = false, has_resigned_ = false, was_held_ = false;
   std::vector<std::function<void()>> waiting_;
   Backoff backoff_;
+  HandoverNote handovers_;
 };
 
 }  // namespace tessera::kubernetes

@@ -15,6 +15,7 @@
 #include "output/json/assignment_json.h"
 #include "output/json/placed_assignment.h"
 #include "output/json/pod_set_json.h"
+#include "output/json/predecessor_json.h"
 #include "server/api/api_json.h"
 #include "server/api/item.h"
 #include "server/kubernetes/reading/admission_record.h"
@@ -190,6 +191,7 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     out["lostNode"] = true;
     if (gang.workload->has_protected_size(protected_gpus)) out["recovering"] = true;
   }
+  if (gang.predecessor) out["predecessor"] = output::predecessor_json(*gang.predecessor);
   if (provisioning.number > 0) out["provisioning"] = attempt_json(provisioning);
   if (!gang.finished()) out["ready"] = std::to_string(status.ready) + "/" + std::to_string(wanted);
   if (status.racks > 0) out["racks"] = status.racks;
@@ -299,6 +301,8 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   const bool was_enlarged = !gang.workload->is_made_of_pods() &&
                             gang.workload->total_pods() > status["pods"].integer().value_or(0);
   out.in_repair = record.in_repair && !was_enlarged;
+  if (status["predecessor"])
+    out.predecessor = output::predecessor_of(api::at(api::json_of(record.status), "predecessor"));
   const std::shared_ptr<core::Admission> admission = admission_in(status);
   if (admission) infer_slots(*gang.workload, *admission);
   out.admission = admission;

@@ -189,6 +189,53 @@ TEST_P(Recovery, EndsWhenTheJobIsResubmitted) {
   EXPECT_EQ(nodes("job-long"), "");
 }
 
+struct Resubmission : Racks {
+  Resubmission()
+      : Racks("profiles: [{name: p, replacement: {protectedGpus: 16, successorWindow: 1h}}]", "p") {
+    write(job_yaml("long", 4) + job_yaml("peer", 4));
+    write(job_yaml("small", 1));
+  }
+};
+
+TEST_P(Resubmission, GetsItsRackBackAfterARestart) {
+  remove(job_yaml("long", 4));
+  ASSERT_EQ(nodes("job-small"), "n0 ");
+  restart();
+  take_snapshot();
+  restart();
+  pass(3599);
+  write(job_yaml("long", 4));
+  EXPECT_EQ(nodes("job-long") + "| " + nodes("job-small"), "n0 n1 n2 n3 | ");
+  EXPECT_EQ(gang("job-long")->predecessor, nullptr);
+}
+
+TEST_P(Resubmission, HasNoRightAfterTheWindow) {
+  remove(job_yaml("long", 4));
+  pass(3601);
+  write(job_yaml("long", 4));
+  EXPECT_EQ(nodes("job-long"), "");
+  EXPECT_EQ(gang("job-long")->predecessor->outcome, core::Predecessor::Outcome::kExpired);
+}
+
+TEST_P(Resubmission, GoesToTheFirstJobOfTheRunThatAlreadyWaits) {
+  const std::string label = R"({"metadata":{"labels":{"tessera.dev/run":"llm"}}})";
+  for (const char* name : {"next", "third"}) {
+    pass(1);
+    write(job_yaml(name, 4));
+  }
+  for (const char* name : {"long", "next", "third"}) patch(job_yaml(name, 4), label);
+  remove(job_yaml("long", 4));
+  EXPECT_EQ(nodes("job-next") + "| " + nodes("job-small"), "n0 n1 n2 n3 | ");
+  EXPECT_FALSE(gang("job-third")->in_repair);
+}
+
+TEST_P(Resubmission, IncludesTheSameJobAfterAResume) {
+  edit("job-long", R"({"spec":{"active":false}})");
+  ASSERT_EQ(nodes("job-small"), "n0 ");
+  edit("job-long", R"({"spec":{"active":true}})");
+  EXPECT_EQ(nodes("job-long"), "n0 n1 n2 n3 ");
+}
+
 const std::string kElastic = ", annotations: {kueue.x-k8s.io/elastic-job: 'true'}";
 
 struct ElasticGangs : Racks {};
@@ -321,6 +368,7 @@ TEST_P(PodsNotReady, EvictTheirGangIfItDoesNotRecoverInTime) {
 INSTANTIATE_TEST_SUITE_P(Engines, NodeFailures, testing::Bool());
 INSTANTIATE_TEST_SUITE_P(Engines, NodeFailuresAsKueue, testing::Bool());
 INSTANTIATE_TEST_SUITE_P(Engines, Recovery, testing::Bool());
+INSTANTIATE_TEST_SUITE_P(Engines, Resubmission, testing::Bool());
 INSTANTIATE_TEST_SUITE_P(Engines, ElasticGangs, testing::Bool());
 INSTANTIATE_TEST_SUITE_P(Engines, SecondPass, testing::Bool());
 INSTANTIATE_TEST_SUITE_P(Engines, PodsNotReady, testing::Bool());

@@ -31,5 +31,7 @@ Outcome run_provisioning_history(std::uint64_t seed, PlantedBug bug = PlantedBug
 Outcome run_reclaim_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
 /// Plays a history in which the trays of a long Job or JobSet fail as real ones do.
 Outcome run_tray_history(std::uint64_t seed);
+/// Plays a history in which a long Job is stopped and submitted again.
+Outcome run_chain_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
 
 }  // namespace tessera::simulation

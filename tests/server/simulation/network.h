@@ -34,6 +34,8 @@ enum class PlantedBug : std::uint8_t {
   kWholeBudget,         // Each victim gets the whole disruption budget.
   kDisplacesProtected,  // The protected size is taken to be one node larger.
   kDisplacesHigher,     // All priorities are taken to be equal.
+  kReusesHandover,      // A handover that was taken is offered again.
+  kLongWindow,          // Handovers do not expire.
   // This one doubles orders of nodes.
   kKeepsRequests,  // The deletion of a ProvisioningRequest has no effect.
 };

@@ -57,6 +57,12 @@ void plant(PlantedBug bug, server::Commit& commit) {
   }
 }
 
+void offer_again(std::vector<core::Handover> all, server::Scheduler& scheduler, std::int64_t now) {
+  std::erase_if(all, [](const core::Handover& each) { return !each.is_taken; });
+  for (core::Handover& each : all) std::tie(each.is_taken, each.ended) = std::pair(false, now);
+  if (!all.empty()) scheduler.order(core::HandoverList{all}, now);
+}
+
 void plant(PlantedBug bug, core::GangOrder& order) {
   using enum core::GangOrder::What;
   if (bug == PlantedBug::kEvictsForOneSlot && order.what == kRevise && !order.evicting)
@@ -232,6 +238,8 @@ void Replica::commit() {
                 std::back_inserter(options_.journal));
       for (const server::LifeEvent& event : each.commit.events) metrics_.count(event);
       plant(network_.bug, each.commit);
+      if (network_.bug == PlantedBug::kReusesHandover && each.commit.handovers)
+        offer_again(*each.commit.handovers, *scheduler_, process_.wall_time());
       connector_.take(each.commit);
     }
     for (const server::Reply& reply : std::exchange(each.replies, {})) reply(writable_);

@@ -227,10 +227,13 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
 }
 
 void StopChecker::check_displacement(const std::string& victim, const Statement& stated) {
-  const std::size_t end = stated.message.find(", which has lost a node"),
+  // HandoverChecker tests whether a gang is a successor.
+  const bool is_successor = stated.message.find("was submitted again") != std::string::npos;
+  const std::size_t end = stated.message.find(", which "),
                     begin = stated.message.rfind('/', end) + 1;
   const std::string gang = stated.message.substr(begin, end - begin);
-  if (!past_.may_displace(past_.workload(gang), past_.workload(victim), stated.horizon))
+  if (!past_.may_displace(past_.workload(gang), past_.workload(victim),
+                          is_successor ? kNever : stated.horizon))
     return network_.report(
         3, victim + " is stopped, although " + gang + " may not displace it: " + stated.message);
   const std::set<std::string>&own = past_.workload(gang).queues,
@@ -240,7 +243,7 @@ void StopChecker::check_displacement(const std::string& victim, const Statement&
                                   past_.has_borrowed_throughout(*own.begin(), stated.horizon);
   if (could_be_reclaimed)
     return network_.report(3, victim + " is displaced by " + gang + ", from which it can reclaim");
-  network_.pass(kMayDisplace);
+  if (!is_successor) network_.pass(kMayDisplace);
   Preemption stop = preemption_of(victim);
   stop.preemptors = {gang};
   follow_up(stop, stated);

@@ -74,6 +74,10 @@ TEST(Histories, OfAnOldCohortKeepTheGuarantees) {
 
 TEST(Histories, OfFailingTraysKeepTheGuarantees) { play_histories(run_tray_history); }
 
+TEST(Histories, OfResubmittedJobsKeepTheGuarantees) {
+  play_histories([](std::uint64_t seed) { return run_chain_history(seed); }, 2);
+}
+
 TEST(Histories, OfDelegatedQueuesReachTheHardCases) {
   std::set<std::string> missing = {"Preempted to accommodate", "could not be replaced",
                                    "another scheduler admitted", "force=true 409", "/binding 201"};
@@ -144,6 +148,16 @@ bool breaks(int guarantee, PlantedBug bug, std::uint64_t histories = 2000) {
     return run_history(seed).violation.empty();
   }
   return false;
+}
+
+TEST(PlantedConnectorBugs, AHandoverThatIsUsedTwiceOrAfterItsWindowIsFound) {
+  for (const auto& [bug, fault] : {std::pair(PlantedBug::kReusesHandover, "has taken the handover"),
+                                   std::pair(PlantedBug::kLongWindow, "after the window")}) {
+    std::string violation;
+    for (std::uint64_t seed = 1; seed <= 60 && violation.empty(); ++seed)
+      violation = run_chain_history(seed, bug).violation;
+    EXPECT_THAT(violation, testing::HasSubstr(fault));
+  }
 }
 
 TEST(PlantedConnectorBugs, NoFenceIsFound) { EXPECT_TRUE(breaks(1, PlantedBug::kNoFence)); }
