@@ -93,7 +93,11 @@ ResultFiles::ResultFiles(std::string folder, const Session& session, std::size_t
         const std::string text =
             std::to_string(entry.start) + " " + std::to_string(entry.run) +
             (entry.checkpoint > 0 ? " " + std::to_string(entry.checkpoint) : "") +
-            (entry.recovers_from_memory ? " Memory" : "") + request_text(*entry.workload);
+            (entry.recovers_from_memory ? " Memory" : "") +
+            (entry.resubmit.every > 0 ? " every " + std::to_string(entry.resubmit.every) + " " +
+                                            std::to_string(entry.resubmit.gap)
+                                      : "") +
+            request_text(*entry.workload);
         add_to_hash(hashes[sample], text);
         if (readings_.size() == 1) add_to_hash(trace_, text);
       }

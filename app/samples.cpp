@@ -4,6 +4,7 @@
 #include "actors/explain/planner_view.h"
 #include "app/console/command_error.h"
 #include "app/console/usage_error.h"
+#include "app/simulate/figure_text.h"
 #include "app/simulate/generated_trace.h"
 #include "config/duration.h"
 #include "topology/text/wording.h"
@@ -90,6 +91,52 @@ std::vector<Error> endless_gangs(const Session& session) {
   return errors;
 }
 
+std::span<const ingest::TraceEntry> window_of(const ingest::Loaded& input, std::size_t window,
+                                              std::size_t count) {
+  const std::size_t each = input.trace.size() / count;
+  return std::span(input.trace)
+      .subspan(window * each, window + 1 < count ? each : std::dynamic_extent);
+}
+
+/// Each window begins with the earlier gangs that never end, which get the empty cluster. Returns
+/// false, and changes nothing, if there would be too many of them.
+bool extend_windows(ingest::Loaded& input, std::size_t count) {
+  constexpr std::size_t kMostCopies = 100'000;
+  std::vector<ingest::TraceEntry> endless;
+  std::size_t copies = 0;
+  for (std::size_t number = 0; number < count; ++number) {
+    const std::span<const ingest::TraceEntry> window = window_of(input, number, count);
+    copies += endless.size();
+    if (copies > kMostCopies) {
+      input.extended_windows.clear();
+      return false;
+    }
+    for (ingest::TraceEntry entry : endless) {
+      const auto workload = std::make_shared<core::Workload>(*entry.workload);
+      workload->created = entry.arrival = std::max(entry.arrival, window.front().arrival - kNano);
+      entry.workload = workload;
+      input.extended_windows[number].push_back(std::move(entry));
+    }
+    if (!endless.empty())
+      std::copy(window.begin(), window.end(), std::back_inserter(input.extended_windows[number]));
+    std::copy_if(window.begin(), window.end(), std::back_inserter(endless),
+                 [](const auto& each) { return each.run == ingest::kRunsForEver; });
+  }
+  return true;
+}
+
+void require_few_resubmissions(const std::vector<ingest::TraceEntry>& trace, std::size_t samples) {
+  double expected = 0;
+  for (const ingest::TraceEntry& each : trace) {
+    if (each.resubmit.every == 0) continue;
+    expected += seconds(trace.back().arrival - each.arrival) /
+                (seconds(each.resubmit.every) + seconds(each.resubmit.gap));
+  }
+  if (expected / static_cast<double>(samples) > static_cast<double>(ingest::kMostRows))
+    throw UsageError("the trace would have more than " + std::to_string(ingest::kMostRows) +
+                     " resubmissions: raise the time between them");
+}
+
 }  // namespace
 
 void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) {
@@ -104,7 +151,7 @@ void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) 
   CLI::Option* mix = command
                          .add_option("--mix", flags.mix,
                                      "Generate the jobs from a mix instead of reading a trace: "
-                                     "mixed, llm, sweep, pretraining or a file")
+                                     "mixed, llm, sweep, pretraining, campaign or a file")
                          ->check(named_path())
                          ->excludes("--trace")
                          ->excludes("--rows")
@@ -158,6 +205,14 @@ Session open_samples(const RunFlags& run, InputFlags input, const SampleFlags& f
                          "profiles " + session.profile.name + " and " + profile.name +
                              " accept different lines of the trace: correct the lines above");
   }
+  require_few_resubmissions(session.input->trace, flags.mix.empty() ? 1 : flags.count);
+  if (flags.mix.empty()) {
+    for (const auto& [profile, read] : session.other_readings) extend_windows(*read, flags.count);
+    if (!extend_windows(*session.input, flags.count))
+      messages.warning(
+          "too many gangs have no run time, so each is only in its own window: use --mix and "
+          "--seeds for jobs that never end");
+  }
   draw_failures(mix, flags, session);
   return session;
 }
@@ -179,7 +234,24 @@ void tell_samples(const Session& session, const core::EngineStart& start, const 
     messages.note(
         "the trace has node failures but no checkpoints, so a job that loses a node starts from "
         "its beginning (see --checkpoint)");
+  const core::Inventory& state = session.input->inventory;
+  if (session.settings.fair_use && state.cluster_queues.empty() && state.kai_queues.empty())
+    messages.warning(
+        "admissionFairSharing has no effect, because the cluster has no queue objects (see "
+        "`tessera generate cluster --queues`)");
   require_none(endless_gangs(session), messages);
+}
+
+void tell_unprotected(const Session& session, const config::Profile& profile, Messages& messages) {
+  const std::vector<ingest::TraceEntry>& trace = session.input->trace;
+  if (profile.protected_gpus == 0 || trace.empty()) return;
+  std::int64_t largest = 0;
+  for (const ingest::TraceEntry& each : trace)
+    largest = std::max(largest, each.workload->least_gpus());
+  if (largest >= profile.protected_gpus) return;
+  messages.note("profile " + profile.name + " protects no gang: replacement.protectedGpus is " +
+                std::to_string(profile.protected_gpus) + ", and the largest gang has " +
+                counted(largest, "GPU", "GPUs"));
 }
 
 void require_few_failures(double expected) {
@@ -190,9 +262,8 @@ void require_few_failures(double expected) {
 
 std::span<const ingest::TraceEntry> sample_of(const Session& session, std::size_t sample,
                                               std::size_t count) {
-  const std::size_t each = session.input->trace.size() / count;
-  return std::span<const ingest::TraceEntry>(session.input->trace)
-      .subspan(sample * each, sample + 1 < count ? each : std::dynamic_extent);
+  const auto& extended = session.input->extended_windows;
+  return extended.contains(sample) ? extended.at(sample) : window_of(*session.input, sample, count);
 }
 
 }  // namespace tessera::app

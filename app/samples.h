@@ -34,10 +34,14 @@ Session open_samples(const RunFlags& run, InputFlags input, const SampleFlags& f
 void tell_samples(const Session& session, const core::EngineStart& start, const OutputFlags& output,
                   Messages& messages);
 
+/// Notes if the profile's replacement.protectedGpus is above the size of every gang.
+void tell_unprotected(const Session& session, const config::Profile& profile, Messages& messages);
+
 /// Throws if a mix would draw more failures than a trace may have.
 void require_few_failures(double expected);
 
-/// All samples have equally many gangs, but the last also takes the rest.
+/// All samples have equally many gangs, but the last also takes the rest. A window of a trace also
+/// has the earlier gangs that never end.
 std::span<const ingest::TraceEntry> sample_of(const Session& session, std::size_t sample,
                                               std::size_t count);
 

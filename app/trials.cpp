@@ -29,7 +29,8 @@ std::vector<core::Arrival> arrivals(const Session& session,
                    entry.run,
                    {},
                    entry.checkpoint,
-                   entry.recovers_from_memory});
+                   entry.recovers_from_memory,
+                   entry.resubmit});
     if (session.settings.pods_ready || entry.start > 0) out.back().start = entry.start;
   }
   return out;
@@ -183,7 +184,7 @@ Trial run_trial(const Session& session, const core::EngineStart& start,
   std::optional<core::ClusterRepairs> repairs;
   if (session.repairs_as_cluster) repairs.emplace(session.profile, session.input->inventory.nodes);
   report.result = core::simulate(*engine, gangs, gpus, &watch, outages_of(session, trace),
-                                 session.profile.max_grace, repairs ? &*repairs : nullptr);
+                                 session.profile, repairs ? &*repairs : nullptr);
   if (watch.hash) report.result.hash = watch.hash->finish();
   report.wall_nanoseconds = steady_nanoseconds() - began;
   report.comparison = compare_with_history(*session.input, gangs, report.result, gpus);

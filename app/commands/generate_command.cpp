@@ -177,8 +177,9 @@ void add_generate_trace(CLI::App& parent, Run& run) {
   add_trace_options(*command, flags->options);
   CLI::Option* mix =
       command
-          ->add_option("--mix", flags->mix,
-                       "Generate the jobs from a mix: mixed, llm, sweep, pretraining or a file")
+          ->add_option(
+              "--mix", flags->mix,
+              "Generate the jobs from a mix: mixed, llm, sweep, pretraining, campaign or a file")
           ->check(named_path())
           ->excludes(from)
           ->excludes("--rows")

@@ -36,7 +36,7 @@ constexpr const char* kSimulateExamples =
     "  tessera simulate -C dump/ --trace jan.jsonl --profile kueue  as Kueue would\n"
     "  tessera simulate -C dump/ --trace jan.csv --windows 6 --profile kueue --profile default\n"
     "  tessera simulate -C dump/ --mix llm --seeds 5 --load 0.8 --report llm.html\n"
-    "  tessera simulate -C dump/ --mix pretraining --repair Cluster --profile long-jobs\n"
+    "  tessera simulate -C dump/ --mix pretraining --repair Cluster --profile general\n"
     "  tessera simulate -C dump/ --trace jan.jsonl -o json --decisions jan-decisions.jsonl\n"
     "  tessera simulate -C slurm/ --trace sacct.txt                 against what Slurm did\n"
     "  tessera simulate -C dump/ --trace workloads.json             against what Kueue did\n"
@@ -258,6 +258,9 @@ int simulate(const SimulateFlags& flags) {
   if (!flags.report_file.empty()) session.settings.actor_threads = 0;
   const core::EngineStart start = make_start(session);
   tell_samples(session, start, flags.output, messages);
+  tell_unprotected(session, session.profile, messages);
+  for (std::size_t i = 1; i < flags.profiles.size(); ++i)
+    tell_unprotected(session, named_profile(session.settings, flags.profiles[i]), messages);
   const Interruption interruption;
   const std::optional<output::Report> report =
       many ? simulate_many(flags, session, messages, exit)

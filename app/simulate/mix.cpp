@@ -15,6 +15,7 @@ std::string_view mix_mixed();
 std::string_view mix_llm();
 std::string_view mix_sweep();
 std::string_view mix_pretraining();
+std::string_view mix_campaign();
 }  // namespace tessera::embedded
 
 namespace tessera::app {
@@ -34,11 +35,23 @@ void read_durations(config::ValueReader& file, reader::Value run, const std::str
   if (run["sigma"]) out.sigma = file.real(run["sigma"], path + ".sigma", 0, 10).value_or(0);
 }
 
+core::Resubmission read_resubmit(config::ValueReader& file, reader::Value map,
+                                 const std::string& path) {
+  if (!file.is_map(map, path, {"every", "gap"}, {"every"})) return {};
+  const double every = file.seconds(map["every"], path + ".every").value_or(1);
+  if (every < 1) file.report(map["every"], path + ".every", "must be at least one second");
+  const double gap = map["gap"] ? file.seconds(map["gap"], path + ".gap").value_or(0) : 0;
+  return {std::llround(1e9 * every), std::llround(1e9 * gap)};
+}
+
 /// A permanent class has neither a weight nor a run time, and any other class needs a run time.
 void read_lifetime(config::ValueReader& file, reader::Value entry, const std::string& path,
                    GangClass& out) {
   constexpr std::int64_t kMostPermanent = 10'000;
   if (!entry["permanent"]) {
+    for (const std::string key : {"limit", "resubmit"}) {
+      if (entry[key]) file.report(entry[key], path + "." + key, "needs permanent");
+    }
     if (!entry["run"]) return file.report(entry, path + ".run", "is missing");
     if (entry["weight"])
       out.weight = file.real(entry["weight"], path + ".weight", 0, 1e12).value_or(1);
@@ -49,6 +62,10 @@ void read_lifetime(config::ValueReader& file, reader::Value entry, const std::st
   for (const std::string key : {"weight", "run"}) {
     if (entry[key]) file.report(entry[key], path + "." + key, "cannot be set with permanent");
   }
+  if (entry["limit"])
+    out.row.limit_seconds = std::llround(file.seconds(entry["limit"], path + ".limit").value_or(0));
+  if (entry["resubmit"])
+    out.row.resubmit = read_resubmit(file, entry["resubmit"], path + ".resubmit");
 }
 
 FailureClass read_failures(config::ValueReader& file, reader::Value entry,
@@ -67,7 +84,7 @@ GangClass read_class(config::ValueReader& file, reader::Value entry, const std::
   out.where = {file.file(), static_cast<int>(entry.position().line), 0, "", path};
   if (!file.is_map(entry, path,
                    {"name", "weight", "gpus", "pods", "slice", "run", "permanent", "priority",
-                    "queue", "start", "checkpoint"},
+                    "queue", "start", "checkpoint", "limit", "resubmit"},
                    {"gpus"}))
     return out;
   const auto text = [&](const char* key) {
@@ -105,13 +122,15 @@ Mix read_mix(const std::string& name, std::vector<Error>& errors) {
       {"mixed", embedded::mix_mixed()},
       {"llm", embedded::mix_llm()},
       {"sweep", embedded::mix_sweep()},
-      {"pretraining", embedded::mix_pretraining()}};
+      {"pretraining", embedded::mix_pretraining()},
+      {"campaign", embedded::mix_campaign()}};
   const auto known = built_in.find(name);
   if (std::error_code unused;
       known == built_in.end() && name != "-" && !std::filesystem::exists(name, unused)) {
     errors = {
         {ErrorCode::kNotFound,
-         "\"" + name + "\" is neither a file nor a built-in mix (mixed, llm, sweep, pretraining)"}};
+         "\"" + name +
+             "\" is neither a file nor a built-in mix (mixed, llm, sweep, pretraining, campaign)"}};
     return {};
   }
   Mix mix;

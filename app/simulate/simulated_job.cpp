@@ -23,6 +23,12 @@ std::int64_t SimulatedJob::stop(std::int64_t end, GpuAccount::Part cause) {
   return lost_;
 }
 
+void SimulatedJob::resubmit(std::int64_t now) {
+  since_ = now;
+  saved_ = 0;
+  start_part_ = GpuAccount::kStarting;
+}
+
 std::int64_t SimulatedJob::gpus() const {
   std::int64_t sum = 0;
   for (const auto& [time, gpus] : sizes_) sum = topology::saturating_add(sum, gpus);
@@ -30,9 +36,8 @@ std::int64_t SimulatedJob::gpus() const {
 }
 
 std::int64_t SimulatedJob::end_at() const {
-  return arrival_->run == INT64_MAX
-             ? INT64_MAX
-             : topology::saturating_add(ready_at(), arrival_->run - saved_ - unsaved());
+  return run_ == INT64_MAX ? INT64_MAX
+                           : topology::saturating_add(ready_at(), run_ - saved_ - unsaved());
 }
 
 void SimulatedJob::enter(State state, std::int64_t now) {

@@ -21,6 +21,7 @@ class SimulatedJob {
       : arrival_(&arrival),
         result_(&result),
         permanent_(permanent),
+        run_(arrival.resubmit.every > 0 ? arrival.resubmit.every : arrival.run),
         since_(arrival.at),
         start_left_(arrival.start.value_or(0)) {}
 
@@ -33,10 +34,15 @@ class SimulatedJob {
   /// Its pods end, and it is queued from then on. With the cause kUseful, it loses nothing.
   /// Returns the time that it has lost since it last began to run.
   std::int64_t stop(std::int64_t end, GpuAccount::Part cause);
+  /// It has finished, and is queued with its whole run before it.
+  void resubmit(std::int64_t now);
+  void run_for_ever() { run_ = INT64_MAX; }
 
   /// Returns null if the job has a run time.
   PermanentGang* permanent() const { return permanent_; }
   bool is_stalled() const { return state_ == State::kStalled; }
+  /// This is valid while it is queued.
+  std::int64_t queued_since() const { return since_; }
   std::int64_t gpus() const;
   /// These two are valid while it runs.
   std::int64_t ready_at() const { return topology::saturating_add(since_, start_left_); }
@@ -60,7 +66,7 @@ class SimulatedJob {
   PermanentGang* permanent_;
   State state_ = State::kQueued;
   GpuAccount::Part start_part_ = GpuAccount::kStarting;
-  std::int64_t since_, start_left_;
+  std::int64_t run_, since_, start_left_;
   std::int64_t saved_ = 0, waited_ = 0, lost_ = 0;
   std::vector<Period> starts_, work_;  // These have passed since it last fell back to a checkpoint.
   std::vector<std::pair<std::int64_t, std::int64_t>>

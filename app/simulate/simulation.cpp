@@ -2,6 +2,7 @@
 #include "app/simulate/simulation.h"
 
 #include <algorithm>
+#include <deque>
 #include <functional>
 #include <numeric>
 #include <queue>
@@ -13,6 +14,7 @@
 #include "app/simulate/eviction_ring.h"
 #include "app/simulate/idle_log.h"
 #include "app/simulate/simulated_job.h"
+#include "app/simulate/simulated_runs.h"
 #include "model/broken_invariant.h"
 #include "model/grown.h"
 #include "model/surplus.h"
@@ -48,14 +50,16 @@ void for_each_new_victim(const CycleRecord& record, const auto& visit) {
 class Simulation {
  public:
   Simulation(Engine& driver, const std::vector<Arrival>& trace, SimulationObserver* observer,
-             std::span<const Outage> outages, std::int64_t max_grace, ClusterRepairs* repairs)
+             std::span<const Outage> outages, const config::Profile& profile,
+             ClusterRepairs* repairs)
       : driver_(driver),
         trace_(trace),
         observer_(observer),
         outages_(outages),
         has_outages_(!outages.empty()),
-        max_grace_(max_grace),
-        repairs_(repairs) {
+        max_grace_(profile.max_grace),
+        repairs_(repairs),
+        runs_(profile) {
     gangs_.reserve(trace.size());
     result_.gpu_hours_of.resize(trace.size());
   }
@@ -65,14 +69,16 @@ class Simulation {
  private:
   struct Gang {
     SimulatedJob job;
-    GangId id{};  // known when its record comes
+    std::shared_ptr<const Workload> workload;  // Its `created` is that of the last submission.
+    std::int64_t submitted = 0;
+    GangId id = kNoGang;  // known when its record comes
     std::optional<std::int64_t> start = {}, end = {};
     int epoch = 0;            // events of an earlier one are void
     bool is_leaving = false;  // It is in its grace period, which no failure affects.
     std::shared_ptr<const Admission> admission = {};  // This is kept only if there are outages.
   };
   /// Events of one instant come in the order of these kinds, then of positions.
-  enum class Kind : std::uint8_t { kEnd, kReady };
+  enum class Kind : std::uint8_t { kEnd, kReady, kResubmission };
   struct Event {
     std::int64_t time;
     Kind kind;
@@ -93,6 +99,9 @@ class Simulation {
   std::int64_t next_instant();
   bool only_ring_remains();
   std::vector<Input> inputs();
+  void resubmit(std::size_t at);
+  void note_submission(std::size_t at);
+  void add_submissions(std::vector<Input>& inputs);
   std::vector<Input> reviews();
   void tell_kept_slots(std::size_t at);
   CycleRecords run_instant(std::vector<Input> first);
@@ -132,12 +141,13 @@ class Simulation {
   const bool has_outages_;
   const std::int64_t max_grace_;
   ClusterRepairs* repairs_;  // It may be null.
+  SimulatedRuns runs_;
   /// Preempted gangs, also of the state, by the end of their grace period.
   std::set<std::pair<std::int64_t, GangId>> in_grace_;
   std::map<GangId, Loss> losses_;
   std::unordered_map<Symbol, std::vector<std::size_t>> by_host_;  // also gangs that have left it
   std::size_t arrived_ = 0;                                       // of trace_
-  std::size_t known_ = 0;  // of the arrived, those whose ids are known
+  std::deque<std::size_t> without_id_;  // These are submitted in this instant, in this order.
   std::unordered_map<GangId, std::size_t> positions_;
   std::priority_queue<Event, std::vector<Event>, std::greater<>> events_;
   std::map<std::size_t, std::vector<Symbol>> lost_hosts_;  // With open slots, it may be empty.
@@ -201,15 +211,49 @@ std::vector<Input> Simulation::inputs() {
                      [&](Symbol host, bool down) { follow_host(host, down, inputs); });
   for (; arrived_ < trace_.size() && trace_[arrived_].at == now_; ++arrived_) {
     const Arrival& arrival = trace_[arrived_];
-    inputs.emplace_back(Submit{arrival.workload});
     PermanentGang* permanent = nullptr;
     if (arrival.run == kNever)
       permanent = &(result_.permanent[arrived_] = {arrival.workload, arrival.at});
-    gangs_.push_back({{arrival, result_, permanent}});
-    idle_.arrive(arrival.workload->total_gpus());
-    ring_.note_progress();
+    gangs_.push_back({{arrival, result_, permanent}, arrival.workload});
+    note_submission(arrived_);
   }
+  add_submissions(inputs);
   return inputs;
+}
+
+/// The jobs of a chain share one position in the trace.
+void Simulation::resubmit(std::size_t at) {
+  Gang& gang = gangs_[at];
+  const auto workload = std::make_shared<Workload>(*gang.workload);
+  workload->created = now_;
+  gang.workload = workload;
+  gang.start.reset();
+  gang.end.reset();
+  gang.job.resubmit(now_);
+  ++gang.job.permanent()->resubmissions;
+  note_submission(at);
+}
+
+void Simulation::note_submission(std::size_t at) {
+  Gang& gang = gangs_[at];
+  positions_.erase(std::exchange(gang.id, kNoGang));
+  gang.submitted = now_;
+  without_id_.push_back(at);
+  runs_.arrive(at, gang.workload);
+  idle_.arrive(gang.workload->total_gpus());
+  ring_.note_progress();
+}
+
+void Simulation::add_submissions(std::vector<Input>& inputs) {
+  const SimulatedRuns::Successors successors = runs_.hand_over(now_, [&](std::size_t at) {
+    const Gang& gang = gangs_[at];
+    return gang.start || gang.is_leaving ? std::nullopt : std::optional(gang.job.queued_since());
+  });
+  for (const auto& [at, workload] : successors) {
+    if (gangs_[at].id != kNoGang) inputs.emplace_back(Update{gangs_[at].id, workload});
+  }
+  for (const std::size_t at : without_id_)
+    inputs.emplace_back(Submit{successors.contains(at) ? successors.at(at) : gangs_[at].workload});
 }
 
 /// As in a cluster, slots open only after a cycle has seen that their nodes are broken.
@@ -268,9 +312,14 @@ void Simulation::end_grace(GangId id) {
 void Simulation::add_event(std::vector<Input>& inputs, const Event& event) {
   if (is_void(event)) return;
   Gang& gang = gangs_[event.position];
-  if (event.kind == Kind::kEnd) gang.is_leaving = true;
-  if (event.kind == Kind::kEnd) inputs.emplace_back(Finish{gang.id});
-  if (event.kind == Kind::kReady) inputs.emplace_back(Started{gang.id});
+  if (event.kind == Kind::kResubmission) return resubmit(event.position);
+  if (event.kind == Kind::kReady) return void(inputs.emplace_back(Started{gang.id}));
+  // A chain would otherwise keep the simulation going for ever.
+  const bool ends_chain = gang.job.permanent() != nullptr && arrived_ == trace_.size();
+  if (ends_chain && !gang.is_leaving) return gang.job.run_for_ever();
+  gang.is_leaving = true;
+  inputs.emplace_back(Finish{gang.id});
+  runs_.finish(event.position, gang.start.value_or(now_), now_);
 }
 
 std::optional<std::size_t> Simulation::position(GangId gang) const {
@@ -280,9 +329,10 @@ std::optional<std::size_t> Simulation::position(GangId gang) const {
 
 /// Gangs are taken in the order of their arrival.
 void Simulation::learn(const Submitted& submitted) {
-  if (known_ == arrived_) throw BrokenInvariant("more gangs were taken than have arrived");
-  positions_.emplace(submitted.gang, known_);
-  gangs_[known_++].id = submitted.gang;
+  if (without_id_.empty()) throw BrokenInvariant("more gangs were taken than have arrived");
+  positions_.emplace(submitted.gang, without_id_.front());
+  gangs_[without_id_.front()].id = submitted.gang;
+  without_id_.pop_front();
 }
 
 void Simulation::admit(const Admitted& admitted) {
@@ -291,6 +341,7 @@ void Simulation::admit(const Admitted& admitted) {
   const std::optional<std::size_t> at = position(admitted.gang);
   if (at && !admitted.grows) {
     gangs_[*at].start = now_;
+    runs_.admit(*at);
     run_job(*at);
   }
   resize(admitted.gang, admitted.gpus());
@@ -476,7 +527,12 @@ void Simulation::finish(GangId id) {
   gang.end = now_;
   release(id, *trace_[*at].workload, gang.job.gpus());
   gang.job.stop(now_, GpuAccount::kUseful);
-  ++result_.finished;
+  if (const Resubmission& chain = trace_[*at].resubmit; chain.every > 0) {
+    events_.push(
+        {topology::saturating_add(now_, chain.gap), Kind::kResubmission, *at, ++gang.epoch});
+  } else {
+    ++result_.finished;
+  }
   ring_.note_progress();
   if (observer_ != nullptr) observer_->finished(now_, id, *trace_[*at].workload);
 }
@@ -566,7 +622,7 @@ void Simulation::sum_up(const ClusterGpus& cluster) {
       result_.waiting.push_back(i);
       continue;
     }
-    const std::int64_t wait = *gang.start - trace_[i].at;
+    const std::int64_t wait = *gang.start - gang.submitted;
     waits.push_back(wait);
     const auto size = static_cast<std::size_t>(size_class(trace_[i].workload->total_gpus()));
     by_size.at(size).push_back(wait);
@@ -627,9 +683,9 @@ SizeClass size_class(std::int64_t gpus) {
 
 SimulationResult simulate(Engine& driver, const std::vector<Arrival>& trace,
                           const ClusterGpus& cluster, SimulationObserver* observer,
-                          std::span<const Outage> outages, std::int64_t max_grace,
+                          std::span<const Outage> outages, const config::Profile& profile,
                           ClusterRepairs* repairs) {
-  return Simulation(driver, trace, observer, outages, max_grace, repairs).run(cluster);
+  return Simulation(driver, trace, observer, outages, profile, repairs).run(cluster);
 }
 
 }  // namespace tessera::core

@@ -58,7 +58,7 @@ class SimulationObserver {
 /// replaced as in the standalone server.
 SimulationResult simulate(Engine& driver, const std::vector<Arrival>& trace,
                           const ClusterGpus& cluster, SimulationObserver* observer = nullptr,
-                          std::span<const Outage> outages = {}, std::int64_t max_grace = INT64_MAX,
+                          std::span<const Outage> outages = {}, const config::Profile& profile = {},
                           ClusterRepairs* repairs = nullptr);
 
 }  // namespace tessera::core

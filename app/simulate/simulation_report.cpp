@@ -62,6 +62,7 @@ Json permanent_json(const core::SimulationResult& result) {
                    {"gpus", gang.workload->total_gpus()},
                    {"evictions", gang.evictions},
                    {"replacements", gang.replacements},
+                   {"resubmissions", gang.resubmissions},
                    {"trainingShare", share_json(gang.training_share(result.account.until))}});
   return out;
 }

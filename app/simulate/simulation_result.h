@@ -25,6 +25,7 @@ struct Arrival {
   std::optional<std::int64_t> start = {};
   std::int64_t checkpoint = 0;        // run time between two checkpoints; 0: it has none
   bool recovers_from_memory = false;  // It loses no work to a failure that leaves it a pod.
+  Resubmission resubmit = {};         // Only a gang without a run time has this.
 };
 
 /// The cluster before the first arrival. What runs there runs for ever.
@@ -49,7 +50,7 @@ inline constexpr std::size_t kSizeClasses = 3;
 /// A gang without a run time. Times are nanoseconds.
 struct PermanentGang {
   std::shared_ptr<const Workload> workload;
-  std::int64_t arrival = 0, evictions = 0, replacements = 0;
+  std::int64_t arrival = 0, evictions = 0, replacements = 0, resubmissions = 0;
   /// These are the periods of its work that was not lost, in order, up to the last arrival.
   std::vector<std::pair<std::int64_t, std::int64_t>> work = {};
 

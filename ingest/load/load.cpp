@@ -368,7 +368,8 @@ Result<void> Loader::State::add_rows(std::vector<TraceTable> tables, TraceOption
                             .start = *row.start,
                             .run = row.run,
                             .checkpoint = *row.checkpoint,
-                            .takes_any_gpus = cluster.has_claim_only_nodes},
+                            .takes_any_gpus = cluster.has_claim_only_nodes,
+                            .resubmit = row.resubmit},
                            *row_, RowCluster::job_name(number),
                            {static_cast<std::uint32_t>(row.line), 0}))
         reader::read_text(cluster.line_text(row, number), table.file, limits(), *this);

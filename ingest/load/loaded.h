@@ -34,6 +34,7 @@ struct TraceEntry {
   std::optional<std::int64_t> observed = {};       // of a history: when it did start
   std::int64_t checkpoint = 0;  // run time between two checkpoints; 0: it has none
   bool recovers_from_memory = false;
+  core::Resubmission resubmit = {};
 };
 
 /// A node that is not ready for a time. Nanoseconds.
@@ -54,10 +55,12 @@ struct Loaded {
   std::vector<std::size_t> settled_request;  // the other workloads of -f: they hold a place, run or
                                              // are finished
   std::vector<TraceEntry> trace;             // by arrival
-  std::vector<NodeFailure> failures;         // of the trace, by time
-  bool of_history = false;                   // the trace is what a cluster did
-  std::string history_fault;                 // why it cannot be compared with a simulation
-  std::vector<Error> errors;                 // exit 3
+  /// By their numbers, these windows of the trace begin with earlier gangs that never end.
+  std::map<std::size_t, std::vector<TraceEntry>> extended_windows;
+  std::vector<NodeFailure> failures;  // of the trace, by time
+  bool of_history = false;            // the trace is what a cluster did
+  std::string history_fault;          // why it cannot be compared with a simulation
+  std::vector<Error> errors;          // exit 3
   std::vector<Error> warnings;
   std::vector<Error> name_faults;  // names that the API server would refuse
   std::vector<std::string> notes;  // "no queues in the input"

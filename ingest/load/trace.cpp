@@ -67,6 +67,20 @@ void check_keys(ReadContext& context, const reader::Object& line,
   }
 }
 
+core::Resubmission read_resubmission(ReadContext& context, const reader::Object& line) {
+  reader::Object inner = line;
+  inner.root = line.root["resubmit"];
+  core::Resubmission out;
+  if (inner.root.is(Type::kMap)) check_keys(context, inner, {"everySeconds", "gapSeconds"});
+  if (inner.root["gapSeconds"]) out.gap = read_seconds(context, inner, "gapSeconds").value_or(0);
+  if (inner.root["everySeconds"])
+    out.every = read_seconds(context, inner, "everySeconds").value_or(kNano);
+  if (out.every < kNano)
+    report(context, where_of(line, inner.root.position(), "resubmit"),
+           "must be an object with everySeconds of at least 1");
+  return out;
+}
+
 /// Kueue takes finished pods off the counts, and deactivates what ran too long.
 void restore_request(const TraceTimes& times, core::Workload& workload) {
   for (const core::ReclaimablePods& done : workload.status.reclaimable) {
@@ -135,8 +149,8 @@ std::string form_of_job(Value job) {
 std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::Object& line) {
   const std::size_t errors = context.error_count();
   const std::vector<std::string> known = {
-      "time",         "startSeconds", "runSeconds", "checkpointSeconds",
-      "limitSeconds", "recovery",     "anyGpus",    "workload"};
+      "time",     "startSeconds", "runSeconds", "checkpointSeconds", "limitSeconds",
+      "recovery", "anyGpus",      "resubmit",   "workload"};
   check_keys(context, line, known);
   const auto given = [&](std::string_view key) {
     return line.root[key] && !line.root[key].is(Type::kNull);
@@ -151,6 +165,10 @@ std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::O
     times.checkpoint = read_seconds(context, line, "checkpointSeconds").value_or(0);
   if (given("limitSeconds")) times.limit = read_seconds(context, line, "limitSeconds").value_or(0);
   if (given("runSeconds")) times.run = read_seconds(context, line, "runSeconds").value_or(0);
+  if (given("resubmit")) times.resubmit = read_resubmission(context, line);
+  if (given("resubmit") && given("runSeconds"))
+    report(context, where_of(line, line.root["resubmit"].position(), "resubmit"),
+           "cannot be set with runSeconds");
   const Value workload = line.root["workload"], recovery = line.root["recovery"];
   times.recovers_from_memory = recovery.text() == "Memory";
   if (given("recovery") && !times.recovers_from_memory && recovery.text() != "Checkpoint")
@@ -479,7 +497,7 @@ void Trace::finish(ReadContext& context, const config::Settings& settings,
     const std::int64_t arrival = workloads[i].created;
     out.trace.push_back({std::make_shared<const core::Workload>(std::move(workloads[i])), arrival,
                          times.start, times.run, line.where, times.observed, times.checkpoint,
-                         times.recovers_from_memory});
+                         times.recovers_from_memory, times.resubmit});
   }
   lines_.clear();
   fold_errors(context.errors);

@@ -35,6 +35,7 @@ struct TraceTimes {
   std::int64_t checkpoint = 0, limit = 0;
   bool recovers_from_memory = false;
   bool takes_any_gpus = false;  // It also takes GPUs that a node offers only to resource claims.
+  core::Resubmission resubmit = {};
 };
 
 /// The times of a line. Nothing, and an error, if a part of the line other than the workload is

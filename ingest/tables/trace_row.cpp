@@ -242,6 +242,10 @@ std::string RowCluster::line_text(const TraceRow& row, std::int64_t number) cons
          (row.run == INT64_MAX ? "" : R"(,"runSeconds":)" + seconds_of_row(row.run)) +
          (row.start > 0 ? R"(,"startSeconds":)" + seconds_of_row(*row.start) : "") +
          (row.checkpoint > 0 ? R"(,"checkpointSeconds":)" + seconds_of_row(*row.checkpoint) : "") +
+         (row.resubmit.every == 0
+              ? ""
+              : R"(,"resubmit":{"everySeconds":)" + seconds_of_row(row.resubmit.every) +
+                    R"(,"gapSeconds":)" + seconds_of_row(row.resubmit.gap) + "}") +
          (has_claim_only_nodes ? R"(,"anyGpus":true)" : "") + R"(,"workload":)" +
          job_text(row, number) + "}\n";
 }

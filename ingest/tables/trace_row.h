@@ -28,6 +28,7 @@ struct TraceRow {
   int line = 0;
   std::optional<std::int64_t> start = {}, checkpoint = {};  // nanoseconds
   std::int64_t slice = 0;  // It has this many nodes in each of its racks. With 0, its size decides.
+  core::Resubmission resubmit = {};
 };
 
 struct RowGang {

@@ -129,8 +129,9 @@ std::vector<int> nodes_of(const core::Admission& admission) {
 int job_number(const std::string& key) { return std::stoi(key.substr(key.rfind('j') + 1)); }
 
 std::string Story::settings() const {
-  return with_numbers("profiles: [{name: base, replacement: {protectedGpus: $}}, ",
-                      {4 * protected_nodes}) +
+  return with_numbers(
+             "profiles: [{name: base, replacement: {protectedGpus: $, successorWindow: $s}}, ",
+             {4 * protected_nodes, successor_window}) +
          "{name: story, " + (protected_nodes > 0 ? "extends: base, " : "") + profile + "}]\n" +
          (fair_use.empty() ? "" : "admissionFairSharing: " + fair_use + "\n") +
          (shares_fairly ? "fairSharing: {preemptionStrategies: [LessThanOrEqualToFinalShare, "
@@ -195,6 +196,7 @@ std::string Story::job(std::size_t number) const {
   };
   return with_numbers(
       std::string("{apiVersion: batch/v1, kind: Job, metadata: {name: j$, labels: {") +
+          if_set("tessera.dev/run: c$, ", own.chain) +
           (is_kai ? "kai.scheduler/queue" : "kueue.x-k8s.io/queue-name") + ": q$}, annotations: {" +
           if_set("kai.scheduler/batch-min-member: '$', ",
                  is_kai && own.least == 0 ? own.pods : own.least) +
@@ -252,7 +254,7 @@ StoryLog Story::simulate(core::SimulationResult* result) const {
   StoryObserver observer;
   core::ClusterRepairs repairs(chosen, input.inventory.nodes);
   core::SimulationResult own =
-      core::simulate(engine, trace, {std::int64_t{4} * nodes, 0}, &observer, outages, INT64_MAX,
+      core::simulate(engine, trace, {std::int64_t{4} * nodes, 0}, &observer, outages, chosen,
                      repairs_as_cluster ? &repairs : nullptr);
   EXPECT_FALSE(own.stopped) << "the simulation does not end";
   EXPECT_EQ(own.counters.retracted, 0U);

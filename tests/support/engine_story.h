@@ -18,6 +18,7 @@ struct StoryJob {
   int limit = 0, checkpoint = 0, start = 0, grace = 30;
   bool in_rack = false, is_urgent = false, recovers_from_memory = false;
   int user = 0;
+  int chain = 0;  // If this is positive, it is the label tessera.dev/run.
 };
 
 struct StoryEvent {
@@ -59,6 +60,7 @@ struct Story {
   /// A further rack is the flavor of the queue kLab, which has a cohort of its own.
   bool has_lab = false;
   int protected_nodes = 0;          // This is `replacement.protectedGpus`, in nodes.
+  int successor_window = 0;         // It needs `protected_nodes`.
   bool repairs_as_cluster = false;  // Only simulate() heeds this.
   static constexpr int kLab = 3;
 

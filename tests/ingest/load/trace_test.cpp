@@ -89,13 +89,13 @@ const LineCase kLines[] = {
      "t.jsonl:1:22: workload: must be an object\n"},
     {"MisspeltField", line(R"("time":1,"runSecond":1)"), "",
      "t.jsonl:1:11: runSecond: unknown field (right: time, startSeconds, runSeconds, "
-     "checkpointSeconds, limitSeconds, recovery, anyGpus, workload) "
+     "checkpointSeconds, limitSeconds, recovery, anyGpus, resubmit, workload) "
      "(did you mean "
      "\"runSeconds\"?)\n"},
     {"EveryFaultOfALineIsTold", line(R"("tim":1,"runSeconds":"x")"), "",
      "t.jsonl:1:2: tim: unknown field (right: time, startSeconds, runSeconds, checkpointSeconds, "
      "limitSeconds, recovery, "
-     "anyGpus, workload) (did you "
+     "anyGpus, resubmit, workload) (did you "
      "mean "
      "\"time\"?)\nt.jsonl:1:1: time: is missing\n"
      "t.jsonl:1:23: runSeconds: \"x\" is not a number of seconds" RANGE},

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Random stories mix preemption, fair sharing, backfill, patience, elastic gangs, node failures,
-// displacement, flavors and cohorts.
+// displacement, resubmission, flavors and cohorts.
 // The checks read only the log of events, and share no code with the engine.
 #include <gtest/gtest.h>
 
@@ -95,6 +95,15 @@ void protect_large_jobs(Story& story) {
   if (story.jobs[1].run % 30 == 0) share_by_use(story);
 }
 
+/// The large jobs of each queue form one run, and few nodes fail.
+void chain_large_jobs(Story& story) {
+  story.protected_nodes = 2;
+  story.successor_window = 30 + story.jobs[0].run;
+  story.profile.insert(story.profile.find("workWeight"), "maxDelay: 200s, ");
+  for (StoryJob& job : story.jobs) job.chain = job.pods > 1 ? 1 : 0;
+  if (story.jobs[1].run % 30 == 0) share_by_use(story);
+}
+
 /// The lab gets more Jobs than it can run at once.
 void add_lab_jobs(Story& story) {
   const std::vector<StoryJob> others = story.jobs;
@@ -165,6 +174,22 @@ class StoryCheck {
     return has_lost;
   }
 
+  /// Returns true if a job of its run has ended in time, whose handover no other job has needed.
+  bool takes_handover(std::size_t job, int now) {
+    const StoryJob& own = story_.jobs[job];
+    const auto least = [](const StoryJob& each) { return each.least > 0 ? each.least : each.pods; };
+    for (const StoryEvent& each : log_) {
+      const StoryJob& earlier = story_.jobs[each.job];
+      const bool is_of_run =
+          own.chain > 0 && earlier.chain == own.chain && earlier.queue == own.queue;
+      const bool is_in_time = each.at <= now && own.at <= each.at + story_.successor_window;
+      if (each.what == "ends" && is_of_run && is_in_time && least(own) <= least(earlier) &&
+          takers_.try_emplace(each.job, job).first->second == job)
+        return true;
+    }
+    return false;
+  }
+
   void check_holdings() const {
     std::set<int> taken;
     std::map<std::pair<int, int>, std::ptrdiff_t> used;  // by queue and flavor
@@ -205,7 +230,8 @@ class StoryCheck {
       return share_a_cohort && x.priority != 3 && (x.queue != y.queue || x.priority > y.priority);
     };
     if (eviction.is_displaced) {
-      EXPECT_TRUE(may_displace(by, eviction.job) && has_lost_node(by, eviction.at));
+      EXPECT_TRUE(may_displace(by, eviction.job) &&
+                  (has_lost_node(by, eviction.at) || takes_handover(by, eviction.at)));
       ++displacements;
     } else {
       EXPECT_TRUE(may_evict(by, eviction.job));
@@ -247,8 +273,9 @@ class StoryCheck {
 
   const Story& story_;
   const StoryLog log_;
-  std::vector<std::vector<int>> held_;  // by job
-  std::set<std::size_t> damaged_;       // These have had an open slot since they started.
+  std::vector<std::vector<int>> held_;         // by job
+  std::map<std::size_t, std::size_t> takers_;  // by predecessor
+  std::set<std::size_t> damaged_;              // These have had an open slot since they started.
 };
 
 /// TESSERA_FIRST_STORY repeats a seed.
@@ -325,6 +352,17 @@ TEST(AllFeatures, HoldTogetherWithDisplacement) {
   check_random_stories(20, [](Story& story) {
     protect_large_jobs(story);
     return serve_story(story, 40'000, 7);
+  });
+}
+
+TEST(AllFeatures, HoldTogetherWithResubmission) {
+  check_random_stories(200, [](Story& story) {
+    chain_large_jobs(story);
+    return story.simulate();
+  });
+  check_random_stories(30, [](Story& story) {
+    chain_large_jobs(story);
+    return serve_story(story, 20'000, 7);
   });
 }
 
