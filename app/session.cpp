@@ -48,12 +48,28 @@ std::vector<const core::Workload*> decided(const ingest::Loaded& input,
   return workloads;
 }
 
+void tell_rules_for_cluster_queues(const config::Settings& settings, const core::Inventory& state,
+                                   Messages& messages) {
+  for (const config::ProfileRule& rule : settings.profile_rules) {
+    const auto is_named = [&](const auto& queue) { return queue.name == rule.queue; };
+    if (std::any_of(state.cluster_queues.begin(), state.cluster_queues.end(), is_named) &&
+        std::none_of(state.local_queues.begin(), state.local_queues.end(), is_named) &&
+        std::none_of(state.kai_queues.begin(), state.kai_queues.end(), is_named))
+      messages.warning("profileRules name the ClusterQueue " + rule.queue +
+                       ", but a rule matches the LocalQueue of a workload, so the profile " +
+                       rule.profile + " is not used for it");
+  }
+}
+
 /// The profile of the run: that of --profile; else that of the rules, if they agree for all
 /// workloads; else default.
 config::Profile choose_profile(const config::Settings& settings, const std::string& named,
                                const ingest::Loaded& input, Messages& messages) {
   std::string chosen = named;
   if (chosen.empty()) {
+    if (const std::string note = config::unselected_profiles_note(settings); !note.empty())
+      messages.note(note);
+    tell_rules_for_cluster_queues(settings, input.inventory, messages);
     std::set<std::string> by_rules;
     const std::vector<std::size_t>& list =
         input.to_place.empty() && input.trace.empty() ? input.waiting_state : input.to_place;
@@ -264,6 +280,7 @@ Session Session::under(const config::Profile& other) const {
 config::Settings read_settings(const std::string& path, Messages& messages, ExitCode& exit) {
   config::LoadedSettings loaded = config::load_settings(path);
   for (const Error& error : loaded.errors) tell_error(error, messages, exit);
+  tell_warnings(loaded.warnings, messages);
   return std::move(loaded.settings);
 }
 

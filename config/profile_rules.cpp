@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/profile_rules.h"
 
+#include <algorithm>
+
+#include "config/schema.h"
+#include "topology/text/wording.h"
+
 namespace tessera::config {
 
 // Greedy, and remembers only the last `*` to come back to. So a hostile pattern costs at most the
@@ -34,6 +39,23 @@ std::string_view profile_by_rules(const std::vector<ProfileRule>& rules, std::st
     }
   }
   return "default";
+}
+
+std::string unselected_profiles_note(const Settings& settings) {
+  const Settings built_in = built_in_settings();
+  std::vector<std::string> own;
+  for (const Profile& each : settings.profiles) {
+    const Profile* same = built_in.find_profile(each.name);
+    if (same == nullptr || !differences(*same, each).empty()) own.push_back(each.name);
+  }
+  const auto selects_one = [&](const ProfileRule& rule) {
+    return std::count(own.begin(), own.end(), rule.profile) > 0;
+  };
+  const std::vector<ProfileRule>& rules = settings.profile_rules;
+  if (own.empty() || std::any_of(rules.begin(), rules.end(), selects_one)) return {};
+  return "the profile " + std::string(profile_by_rules(rules, "", "")) +
+         " decides, because nothing selects " +
+         (own.size() == 1 ? own[0] : "any of " + joined(own)) + ": use profileRules or --profile";
 }
 
 const Profile& Settings::profile_for(std::string_view queue, std::string_view kind) const {

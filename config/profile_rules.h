@@ -18,4 +18,7 @@ bool glob_matches(std::string_view pattern, std::string_view text);
 std::string_view profile_by_rules(const std::vector<ProfileRule>& rules, std::string_view queue,
                                   std::string_view kind);
 
+/// Says that no rule selects any profile of the file, or returns an empty text.
+std::string unselected_profiles_note(const Settings& settings);
+
 }  // namespace tessera::config

@@ -68,6 +68,7 @@ Settings built_in_settings();
 struct LoadedSettings {
   Settings settings;
   std::vector<Error> errors;  // the settings are those of the valid rest
+  std::vector<Error> warnings = {};
 };
 
 }  // namespace tessera::config

@@ -67,6 +67,8 @@ void SettingsReader::object(const reader::Object& object) {
       for (Value p : entries(v, key)) read_profile(p, numbered(key, i++));
     } else if (key == "profileRules") {
       for (Value r : entries(v, key)) read_rule(r, numbered(key, i++));
+    } else if (key == "profile") {
+      report(v, key, "unknown field: select a profile with profileRules: [{profile: NAME}]");
     } else if (std::find(known.begin(), known.end(), key) == known.end()) {
       unknown(v, "", known);
     } else if (key != "apiVersion" && key != "kind") {
@@ -235,6 +237,7 @@ void SettingsReader::read_profile(Value value, const std::string& path) {
                  static_cast<int>(value.position().column), "", path};
   if (Value name = value["name"]) draft.name = text(name, path + ".name");
   if (Value extends = value["extends"]) draft.extends = text(extends, path + ".extends");
+  draft.names_base = bool(value["extends"]);
   read_fields(value, path, "", draft);
   if (draft.name.empty()) return report(value, path + ".name", "a profile needs a name");
   const Settings defaults = built_in_settings();
@@ -363,9 +366,34 @@ LoadedSettings SettingsReader::finish() && {
       error({ErrorCode::kInvalidInput,
              "no profile \"" + name + "\"" + speller.did_you_mean(name, names), where});
   }
+  warn_of_replaced_profiles();
   follow_scheduler_name();
   loaded_.errors = take_errors();
   return std::move(loaded_);
+}
+
+/// A file may have had a profile `general` before the recommended values selected that name.
+void SettingsReader::warn_of_replaced_profiles() {
+  const Settings defaults = built_in_settings();
+  for (const Draft& draft : drafts_) {
+    const Profile *built_in = defaults.find_profile(draft.name),
+                  *own = loaded_.settings.find_profile(draft.name);
+    const bool is_deliberate = draft.names_base && draft.name != general_profile().name;
+    if (built_in == nullptr || own == nullptr || is_deliberate) continue;
+    std::vector<std::string> lost;
+    for (const ProfileField* field : differences(*built_in, *own)) {
+      const auto sets_it = [&](const auto& each) { return each.first == field; };
+      if (std::none_of(draft.values.begin(), draft.values.end(), sets_it))
+        lost.push_back(field->path);
+    }
+    if (lost.empty()) continue;
+    loaded_.warnings.push_back(
+        {ErrorCode::kInvalidInput,
+         "replaces the built-in profile \"" + draft.name + "\", and loses its " +
+             joined_with_and(lost) +
+             ": to keep them, choose another name and write extends: " + draft.name,
+         draft.where});
+  }
 }
 
 void SettingsReader::follow_scheduler_name() {

@@ -33,12 +33,14 @@ class SettingsReader : public ValueReader {
     std::string name, extends = "default";
     std::vector<std::pair<const ProfileField*, std::int64_t>> values;
     Where where;
+    bool names_base = false;
   };
 
   void read_node_condition(reader::Value value, const std::string& path, NodeConditions& all);
   void read_server(reader::Value value, const std::string& path);
   void read_threads(reader::Value value, const std::string& path);
   void read_shards(reader::Value value, const std::string& path);
+  void warn_of_replaced_profiles();
   void follow_scheduler_name();
   void read_kinds(reader::Value value, const std::string& path);
   void read_kai(reader::Value value, const std::string& path);

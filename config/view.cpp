@@ -211,11 +211,23 @@ class Writer {
     line("    backoffMaxSeconds: " + std::to_string(rule.backoff_max_seconds), true);
   }
 
+  const Profile* nearest_to(const Profile& profile) const {
+    const auto distance = [&](const Profile& other) {
+      return std::pair(&other == &profile, differences(other, profile).size());
+    };
+    return &*std::min_element(
+        settings_.profiles.begin(), settings_.profiles.end(),
+        [&](const Profile& a, const Profile& b) { return distance(a) < distance(b); });
+  }
+
   void write(const Profile& profile, bool from_file) {
     line("- name: " + in_quotes(profile.name), from_file);
+    const Profile* base = profile.name == options_.derived ? nearest_to(profile) : nullptr;
+    if (base != nullptr) line("  extends: " + in_quotes(base->name), from_file);
     std::string parent;
     for (const ProfileField& field : profile_fields()) {
       if (!options_.idle_keys && field.why_without_effect(profile) != nullptr) continue;
+      if (base != nullptr && field.get(*base) == field.get(profile)) continue;
       const std::size_t dot = field.path.find('.');
       const std::string above = dot == std::string::npos ? "" : field.path.substr(0, dot);
       if (!above.empty() && above != parent) line("  " + above + ":", from_file);

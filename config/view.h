@@ -13,6 +13,8 @@ struct ViewOptions {
   bool show_source = false;  // each line says whether it is built in or from the file
   bool server = true;        // also the parts that only `serve` reads
   bool idle_keys = true;     // It also writes the keys of a profile that have no effect there.
+  /// This profile is written as the keys in which it differs from the nearest other one.
+  std::string_view derived = {};
 };
 
 std::string view(const Settings& settings, const ViewOptions& options);

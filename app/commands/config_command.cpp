@@ -8,6 +8,7 @@
 #include "app/console/terminal.h"
 #include "app/session.h"
 #include "config/explain.h"
+#include "config/profile_rules.h"
 #include "config/schema.h"
 #include "config/view.h"
 
@@ -39,6 +40,8 @@ int check(const ConfigFlags& flags) {
         messages.note("profile " + profile.name + ": " + field->path + " has no effect " + why);
     }
   }
+  if (const std::string note = config::unselected_profiles_note(settings); !note.empty())
+    messages.note(note);
   if (settings.fair_use && !settings.fair_use->caveat().empty())
     messages.note(settings.fair_use->caveat());
   if (settings.fair_use && !settings.fair_use->across_queues)

@@ -120,6 +120,10 @@ Session open_tuning(const TuneFlags& flags, RacePlan& plan, Messages& messages, 
   std::vector<Error> errors;
   plan.objective = read_objective(flags.objective, errors);
   require_none(errors, messages);
+  if (const Metric& aim = plan.objective.metric; aim.maximise != (aim.wait == nullptr))
+    messages.warning(flags.objective + ": the objective is a " +
+                     (aim.maximise ? "longer " : "lower ") + aim.name() + " (did you mean " +
+                     (aim.maximise ? "minimise" : "maximise") + "?)");
   InputFlags input = flags.input;
   input.profile = flags.baseline;
   return open_samples(
@@ -131,6 +135,8 @@ Session open_tuning(const TuneFlags& flags, RacePlan& plan, Messages& messages, 
                                 plan.objective.metric.kind == Metric::Kind::kTrainingShare)
                 : read_space(flags.space, settings, plan.baseline, errors);
         require_none(errors, messages);
+        for (const std::string& each : idle_axes(space))
+          messages.warning(flags.space + ": " + each);
         plan.candidates = draw_candidates(
             space, settings, flags.time.empty() ? flags.runs : kMostCandidates, flags.samples.seed);
         return plan.candidates;
@@ -190,6 +196,8 @@ int tune(const TuneFlags& flags) {
   const RaceResult result = race(plan, ports);
   runner.reset();
   tell_unmeasured(result, messages);
+  tell_unprotected(session, result.recommended() ? *result.held_back->profile : plan.baseline,
+                   messages);
   if (result.recommended() &&
       save_file(out, tuned_configuration(session.settings, plan, result, record), messages, exit))
     record.written = out;

@@ -46,6 +46,8 @@ class ConfigCheck {
   void choose_profile(const config::Settings& all, std::string name) {
     if (name.empty()) {
       name = config::profile_by_rules(all.profile_rules, "", "");
+      if (std::string note = config::unselected_profiles_note(all); !note.empty())
+        out_.warnings.push_back(std::move(note));
       for (const config::ProfileRule& rule : all.profile_rules) {
         if (rule.profile != name)
           out_.warnings.push_back("profileRules name profile " + rule.profile +
@@ -187,6 +189,7 @@ ServerConfig read_server_config(const ServeFlags& flags, const config::ServerSet
   config::LoadedSettings loaded = config::load_settings(flags.config);
   ServerConfig out;
   out.errors = std::move(loaded.errors);
+  for (const Error& each : loaded.warnings) out.warnings.push_back(each.text());
   out.settings = loaded.settings.server;
   if (!flags.data_dir.empty()) out.settings.data_dir = flags.data_dir;
   out.settings.labelled_pod = flags.labelled_pod;

@@ -53,8 +53,7 @@ class Race {
     result_.has_best = !result_.interrupted && is_eligible(field_[0]);
     if (result_.has_best) {
       result_.interrupted = !simulate({field_[0].profile}, plan_.training(), plan_.samples, 0);
-      if (!result_.interrupted)
-        result_.held_back = judge(field_[0].profile, plan_.training(), plan_.samples);
+      if (!result_.interrupted) judge_held_back(field_[0].profile);
     }
     for (const auto& [cell, found] : known_)
       result_.never_start += cell.first == &plan_.baseline ? found.left_waiting : 0;
@@ -125,6 +124,21 @@ class Race {
     for (std::size_t sample = from; sample < to; ++sample)
       out.push_back(known_.at({owner(profile), sample}));
     return out;
+  }
+
+  void judge_held_back(const config::Profile* best) {
+    using enum Metric::Kind;
+    result_.held_back = judge(best, plan_.training(), plan_.samples);
+    std::vector<Metric> metrics{{.kind = kUsefulShare},
+                                {.kind = kTrainingShare},
+                                {&core::Waits::mean, kAllSizes, false, kTotalWait}};
+    for (std::size_t size = 0; size < kAllSizes; ++size)
+      metrics.push_back({&core::Waits::p95, size, false, kTotalWait});
+    for (const Metric& metric : metrics) {
+      const Paired paired = pair_up(metric, figures(best, plan_.training(), plan_.samples),
+                                    figures(&plan_.baseline, plan_.training(), plan_.samples));
+      if (paired.verdict == Verdict::kWorse && paired.loss() > 0) result_.costs.push_back(paired);
+    }
   }
 
   Standing judge(const config::Profile* profile, std::size_t from, std::size_t to) const {

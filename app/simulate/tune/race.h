@@ -62,6 +62,7 @@ struct RaceResult {
   std::vector<Standing> candidates;  // the best first, if there is one
   bool has_best = false;
   std::optional<Standing> held_back = {};
+  std::vector<Paired> costs = {};  // The best candidate is worse in these on the held-back samples.
   bool interrupted = false;
   std::int64_t never_start = 0;  // gangs under the baseline, in the samples that it ran
 

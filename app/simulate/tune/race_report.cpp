@@ -66,6 +66,9 @@ std::string race_json(const RacePlan& plan, const RaceResult& result, const Race
   if (const std::optional<Standing>& held = result.held_back) {
     out["heldBack"] = held->objective.json(held->profile->name, plan.baseline.name);
     out["heldBack"]["brokenConstraints"] = held->broken;
+    RaceTree& costs = out["heldBack"]["costs"] = RaceTree::array();
+    for (const Paired& each : result.costs)
+      costs.push_back(each.json(held->profile->name, plan.baseline.name));
   }
   return output::json_text(out);
 }
@@ -155,6 +158,19 @@ std::string held_back_text(const Standing& held) {
          (held.broken.empty() ? "" : "; it breaks " + missed_bounds(held));
 }
 
+void add_costs(const RacePlan& plan, const RaceResult& result, output::Report& out) {
+  std::vector<std::string> lines;
+  for (const Paired& each : result.costs)
+    lines.push_back(each.metric.name() + ": " + each.metric.value_text(each.ours) + " against " +
+                    each.metric.value_text(each.baseline) + ", " + each.change_text());
+  if (lines.empty()) lines.emplace_back("no wait and no share is clearly worse");
+  const std::int64_t protected_gpus = result.held_back->profile->protected_gpus;
+  if (protected_gpus > 0 && plan.baseline.protected_gpus == 0)
+    lines.push_back("quota does not protect smaller gangs from the repair of one with " +
+                    grouped(protected_gpus, "GPU", "GPUs") + " or more");
+  for (const std::string& line : lines) out.parts.emplace_back("cost       " + line);
+}
+
 std::string conclusion(const RaceResult& result, const RaceRecord& record) {
   if (result.interrupted) return "interrupted before the verdict: no change is recommended";
   if (!result.has_best) return "no candidate meets the constraints: no change is recommended";
@@ -211,6 +227,7 @@ output::Report race_report(const RacePlan& plan, const RaceResult& result,
   out.parts.emplace_back(conclusion(result, record));
   out.answer = race_answer(plan, result);
   if (result.held_back) out.parts.emplace_back(held_back_text(*result.held_back));
+  if (result.recommended()) add_costs(plan, result, out);
   if (!result.has_best && !result.candidates.empty() && !result.candidates[0].broken.empty())
     out.parts.emplace_back("best       " + result.candidates[0].profile->name + " breaks " +
                            missed_bounds(result.candidates[0]));
@@ -249,7 +266,7 @@ std::string tuned_configuration(config::Settings settings, const RacePlan& plan,
           result.held_back->objective.change_text() + " against " + plan.baseline.name + "."};
   std::string out;
   for (const std::string& line : comments) out += "# " + printable(line) + "\n";
-  return out + config::view(settings, {.idle_keys = false});
+  return out + config::view(settings, {.idle_keys = false, .derived = "tuned"});
 }
 
 }  // namespace tessera::app

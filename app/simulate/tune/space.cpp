@@ -159,6 +159,23 @@ Space read_space(const std::string& file, const config::Settings& settings,
   return space;
 }
 
+std::vector<std::string> idle_axes(const Space& space) {
+  std::vector<std::string> warnings;
+  for (std::size_t i = 0; i < space.size(); ++i) {
+    config::Profile widest = space[i].base;
+    for (const Grid::Axis& axis : space[i].axes) {
+      if (!axis.values.empty())
+        axis.field->set(widest, *std::max_element(axis.values.begin(), axis.values.end()));
+    }
+    for (const Grid::Axis& axis : space[i].axes) {
+      if (const char* why = axis.field->why_without_effect(widest))
+        warnings.push_back(config::ValueReader::numbered("profiles", i) + ": " + axis.field->path +
+                           " has no effect " + why);
+    }
+  }
+  return warnings;
+}
+
 std::vector<config::Profile> draw_candidates(const Space& space, const config::Settings& settings,
                                              std::size_t most, std::uint64_t seed) {
   std::vector<config::Profile> out;

@@ -24,13 +24,16 @@ struct Grid {
 using Space = std::vector<Grid>;
 
 /// The profiles of the settings, several patient ones, and a grid around the baseline over the keys
-/// that the schema marks. The built-in `long-jobs` weakens quota, so it is tried only on request.
+/// that the schema marks. `general` stands for the built-in `long-jobs`, unless that is requested.
 Space default_space(const config::Settings& settings, const config::Profile& baseline,
                     bool tries_long_jobs = false);
 
 /// With any error, the space must not be used.
 Space read_space(const std::string& file, const config::Settings& settings,
                  const config::Profile& baseline, std::vector<Error>& errors);
+
+/// Names the keys that the space varies where they have no effect.
+std::vector<std::string> idle_axes(const Space& space);
 
 /// At most `most` different profiles, in an order that the seed decides. Grids of one point come
 /// first. A profile that equals one of the settings has its name.
