@@ -42,6 +42,7 @@ class Scenario:
 
 LARGE, SMALL = (80, 96, 112), (1, 2, 4, 8, 16)
 MIXED = [Team(0.8, LARGE, 8), Team(0.9, (4, 8, 16), 8), Team(0.5, (16, 32), 6)]
+FLOOD = [Team(0.5, (4,), 8, arrival_hours=1), *[Team(0.06, SMALL, 4)] * 5]
 SCENARIOS = {
     "Only large gangs": Scenario(
         [Team(1.5, LARGE, 10), Team(0.5, LARGE, 4), Team(0.8, LARGE, 6, 2)]
@@ -52,7 +53,8 @@ SCENARIOS = {
     "The same with quotas of 96 GPUs": Scenario(MIXED, own_gpus=96),
     "The same with `fairSharing`": Scenario(MIXED, evicts_for_share=True),
     "Two flavors": Scenario([Team(0.8, (48, 64), 8), *MIXED[1:]], flavors=2),
-    "One team floods": Scenario([Team(0.5, (4,), 8, arrival_hours=1), *[Team(0.06, SMALL, 4)] * 5]),
+    "One team floods": Scenario(FLOOD),
+    "The same with `fairSharing` and reclaim": Scenario(FLOOD, evicts_for_share=True),
     "Twenty light teams": Scenario([Team(0.35, LARGE, 12), *[Team(0.02, SMALL, 4)] * 20]),
 }
 
