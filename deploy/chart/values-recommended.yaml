@@ -11,12 +11,12 @@ config:
     forceDeleteStuckPods: true
   profileRules:
   # Small jobs cannot starve a gang that needs a whole rack.
-  # The price: reserved nodes are idle for a while, above all if jobs declare no time limit.
+  # The price: reserved nodes are idle for a while. A gang without a time limit reserves only after a week.
   # Patience: a gang waits a while before it evicts others, so less work is lost.
-  # The price: gangs of the highest priority can wait for up to two hours. To avoid that, use `backfill`.
-  # If jobs train for weeks on many racks, consider `long-jobs`, with which they get their racks back after a failure.
-  # The price: quota no longer protects a small gang from the repair of a large one.
-  - profile: goodput
+  # The price: gangs of the highest priority can wait for up to two hours.
+  # A job of at least 512 GPUs gets its racks back after a failure, or if it is submitted again within an hour.
+  # The price: quota does not protect a smaller gang from that. In simulations, such a job evicted 2 to 13 gangs a day.
+  - profile: general
 
 admissionPolicies:
   # Tenants cannot bypass their quota.
