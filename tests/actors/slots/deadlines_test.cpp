@@ -109,7 +109,6 @@ std::vector<WaitCase> slot_cases() {
   const WaitLimits evicts{kWaitLimits.bind_timeout, kWaitLimits.max_wait, true,
                           kWaitLimits.restart_time};
   const WaitLimits endless{kWaitLimits.bind_timeout, 0, false, kWaitLimits.restart_time};
-  const char* const lost_members = "Withdrawn: it has had fewer pods than its minimum for too long";
   return {
       {"Whole", {.runs = true}},
       {"StrandedOnABrokenNode", damaged_with(&GangCondition::runs, false), 0, kPlaceAnew,
@@ -154,6 +153,14 @@ std::vector<WaitCase> slot_cases() {
       {"ServiceKeepsItsPods", damaged_with(&GangCondition::keeps_pods)},
       {"VictimsAreEnding", damaged_with(&GangCondition::awaits_victims)},
       {"ControlPlaneIsSuspect", damaged_with(&GangCondition::most_nodes_unready)},
+  };
+}
+INSTANTIATE_TEST_SUITE_P(Slots, WaitRows, testing::ValuesIn(slot_cases()), kCaseName);
+
+std::vector<WaitCase> member_cases() {
+  using enum GangStep;
+  const char* const lost_members = "Withdrawn: it has had fewer pods than its minimum for too long";
+  return {
       {"MembersAreGone",
        {.runs = true, .lacks_members = true, .tried_moving = true},
        600,
@@ -171,13 +178,11 @@ std::vector<WaitCase> slot_cases() {
        kLostNode},
   };
 }
-INSTANTIATE_TEST_SUITE_P(Slots, WaitRows, testing::ValuesIn(slot_cases()), kCaseName);
+INSTANTIATE_TEST_SUITE_P(Members, WaitRows, testing::ValuesIn(member_cases()), kCaseName);
 
 std::vector<WaitCase> pod_cases() {
   using enum GangStep;
   const char* const missing = "BindTimeout: its controller has not created the pods that it needs";
-  const char* const never_bound = "BindTimeout: a pod did not reach its node in time";
-  const GangCondition unbound_job{.runs = true, .has_unbound = true, .can_suspend = true};
   return {
       {"RestartLacksPods",
        {.restarts = true, .lacks_pods = true},
@@ -217,6 +222,15 @@ std::vector<WaitCase> pod_cases() {
        kStopBrokenGroups},
       {"IdleSlots", {.runs = true, .has_idle_slots = true}, 60, kFreeIdleSlots},
       {"FirstPodsAreMissing", {.lacks_pods = true}, 60, kBackOff, missing},
+  };
+}
+INSTANTIATE_TEST_SUITE_P(Pods, WaitRows, testing::ValuesIn(pod_cases()), kCaseName);
+
+std::vector<WaitCase> release_cases() {
+  using enum GangStep;
+  const char* const never_bound = "BindTimeout: a pod did not reach its node in time";
+  const GangCondition unbound_job{.runs = true, .has_unbound = true, .can_suspend = true};
+  return {
       {"UnboundOnABrokenNode",
        {.runs = true, .has_unbound = true, .unbound_on_broken_node = true},
        0,
@@ -249,7 +263,7 @@ std::vector<WaitCase> pod_cases() {
        "admission"},
   };
 }
-INSTANTIATE_TEST_SUITE_P(Pods, WaitRows, testing::ValuesIn(pod_cases()), kCaseName);
+INSTANTIATE_TEST_SUITE_P(Releases, WaitRows, testing::ValuesIn(release_cases()), kCaseName);
 
 using StopCase = RowCase<StopCondition>;
 class StopRows : public testing::TestWithParam<StopCase> {};
