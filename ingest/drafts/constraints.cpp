@@ -124,11 +124,37 @@ SharedTopology kai_constraint(Reading& in, const Cursor& metadata) {
                         metadata.annotation(kKaiPreferred));
 }
 
+namespace {
+
+/// A template that repeats the levels of the whole gang adds no group.
+void add_levels_of_role(Reading& in, GangShape& shape, std::size_t r) {
+  const PodRole& role = shape.roles[r];
+  SharedTopology levels = kai_constraint(in, in.at(role.metadata, role.metadata_path));
+  GroupDraft& root = shape.root;
+  if (!levels || (root.topology && root.topology->asked == levels->asked)) return;
+  shape.flat_in_kai = shape.flat_in_kai && root.is_leaf() && !root.topology;
+  if (!root.is_leaf() || !root.topology) {
+    constrain_roles(
+        shape, [r](std::size_t other) { return other == r; }, role.pods.name, std::move(levels));
+    return;
+  }
+  GroupDraft leaf = std::exchange(root, {});
+  leaf.name = role.pods.name;
+  root.topology = std::exchange(leaf.topology, std::move(levels));
+  root.children.push_back(std::move(leaf));
+}
+
+}  // namespace
+
 void add_dialect_constraints(Reading& in, GangShape& shape) {
   if (!in.kai()) return add_kueue_constraints(shape, in.root.fault({}).where);
-  if (shape.root.topology) return;
-  shape.root.topology = kai_constraint(in, in.annotation(kKaiTopology), in.annotation(kKaiRequired),
-                                       in.annotation(kKaiPreferred));
+  if (!shape.root.topology) {
+    shape.root.topology = kai_constraint(in, in.annotation(kKaiTopology),
+                                         in.annotation(kKaiRequired), in.annotation(kKaiPreferred));
+  }
+  for (std::size_t r = 0; r < shape.roles.size(); ++r) {
+    if (!shape.roles[r].has_own_levels) add_levels_of_role(in, shape, r);
+  }
 }
 
 }  // namespace tessera::ingest

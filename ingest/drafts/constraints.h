@@ -50,7 +50,8 @@ GroupDraft* constrain_roles(GangShape& shape, const std::function<bool(std::size
 /// pods.
 void add_kueue_constraints(GangShape& shape, const Where& object);
 
-/// That; under KAI's rules instead, the annotations of the object go to the root.
+/// That; under KAI's rules instead, the annotations of the object go to the root, and those of each
+/// pod template to the group that holds its pods.
 void add_dialect_constraints(Reading& in, GangShape& shape);
 
 }  // namespace tessera::ingest

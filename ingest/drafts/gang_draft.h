@@ -59,6 +59,7 @@ struct PodRole {
   bool given = false;              // there is no template: its pods are those of the input
   bool counted = false;            // its leaves have counts all the same
   bool segmented_by_index = true;  // false: only if kai.scheduler/pod-index-label names a label
+  bool has_own_levels = false;     // Its leaf has the levels of KAI's annotations on its template.
   const ObjectHeader* sample = nullptr;  // its first given pod by name
   KueueRole kueue;
 

@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/annotations/foreign_requests.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/shown_names.h"
 #include "ingest/objects/job_parts.h"
@@ -145,6 +146,13 @@ void Reading::overlay(reader::Value metadata) {
       made.annotations[std::string(v.key())] = v.text();
   }
   header = &made;
+}
+
+void Reading::overlay_inner(const Cursor& metadata) {
+  overlay(metadata.value);
+  inner_metadata.push_back(metadata);
+  for (std::string& phrase : kai_requests(metadata.value))
+    not_honoured.push_back(std::move(phrase));
 }
 
 bool Reading::is_scheduled() const {

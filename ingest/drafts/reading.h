@@ -96,6 +96,8 @@ class Reading {
   Cursor at(const JobObject& other) { return {findings, other.header, other.root(), ""}; }
   /// From now on the labels and annotations of `metadata` count as those of the object.
   void overlay(reader::Value metadata);
+  /// The same for the metadata of an object that this one makes, whose annotations are checked too.
+  void overlay_inner(const Cursor& metadata);
 
   /// Returns true if Tessera schedules the object, or anything below it, in a cluster.
   bool is_scheduled() const;
@@ -138,6 +140,7 @@ class Reading {
   std::vector<RefusedPod> refused;
   std::vector<Error> kueue_refusals;
   std::vector<std::string> not_honoured;
+  std::vector<Cursor> inner_metadata;
   std::vector<NativeGroup> native_groups;  // A rule adds them, and finish_shape() takes them.
   NativeTerms native_terms;
 };

@@ -179,6 +179,16 @@ bool is_flat(const GangShape& shape) {
   return flat;
 }
 
+void warn_annotations_above_pods(Reading& in, const GangShape& shape) {
+  if (shape.roles.empty() || !shape.roles.back().spec || in.header->annotations.empty()) return;
+  const auto warn = [&](const Cursor& metadata) {
+    warn_misplaced_annotations(in.context, *in.header, metadata.value, metadata.path,
+                               shape.roles.back().metadata_path, shape.roles.size() > 1);
+  };
+  warn(in.root["metadata"]);
+  for (const Cursor& each : in.inner_metadata) warn(each);
+}
+
 SharedShape finish_shape(Reading& in, GangShape shape, bool segments) {
   std::int64_t groups = 0;
   wait_with_counts(in);
@@ -190,12 +200,7 @@ SharedShape finish_shape(Reading& in, GangShape shape, bool segments) {
   name_groups(shape.root);
   if (in.findings.invalid.empty()) annotate_tree(in, shape);
   checked_replicas(in.root["spec"], 1, shape);
-  if (in.gangs.empty() && !shape.roles.empty() && shape.roles.back().spec &&
-      !in.header->annotations.empty()) {
-    warn_misplaced_annotations(in.context, *in.header, in.root.value["metadata"],
-                               in.root["metadata"].path, shape.roles.back().metadata_path,
-                               shape.roles.size() > 1);
-  }
+  if (in.gangs.empty()) warn_annotations_above_pods(in, shape);
   return std::make_shared<GangShape>(std::move(shape));
 }
 

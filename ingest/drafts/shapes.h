@@ -42,6 +42,8 @@ bool is_flat(const GangShape& shape);
 
 /// `segments`: false if the rule has made them itself.
 SharedShape finish_shape(Reading& in, GangShape shape, bool segments = true);
+/// Warns of Kueue's annotations of pods on the object. finish_shape() calls this.
+void warn_annotations_above_pods(Reading& in, const GangShape& shape);
 
 /// `replicas`, if an object may have so many gangs of this shape. Else 1, and they are Invalid.
 std::int64_t checked_replicas(const Cursor& field, std::int64_t replicas, const GangShape& shape);

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/not_honoured.h"
@@ -162,10 +163,29 @@ void fill_leaves(ReadContext& context, const std::vector<GangPod>& pods, core::W
   }
 }
 
+bool asks_kai_for_level(const ObjectHeader& object) {
+  return std::any_of(object.annotations.begin(), object.annotations.end(), [](const auto& each) {
+    return each.first.starts_with("kai.scheduler/") && each.first.ends_with("-placement");
+  });
+}
+
+/// A controller that makes a PodGroup has put these annotations into its spec, but a user has not.
+void note_unread_levels(const ObjectHeader& group, const std::vector<GangPod>& pods,
+                        core::Workload& workload) {
+  if (!group.kind.ends_with("PodGroup") || !group.owners.empty() || group.group.empty()) return;
+  const bool is_kais = group.group == "scheduling.run.ai";
+  if (is_topology_annotated(group.annotations) || (is_kais && asks_kai_for_level(group)))
+    add_not_honoured(workload, "topology annotations on a PodGroup");
+  const auto asks = [](const GangPod& each) { return asks_kai_for_level(each.pod->header); };
+  if (std::any_of(pods.begin(), pods.end(), asks))
+    add_not_honoured(workload, "topology annotations of KAI on pods of a PodGroup");
+}
+
 }  // namespace
 
 bool add_gang_pods(ReadContext& context, const ObjectHeader& group, std::vector<GangPod> pods,
                    core::Workload& workload) {
+  note_unread_levels(group, pods, workload);
   std::int64_t held = 0, waiting = 0;
   std::erase_if(pods, [&](const GangPod& each) {
     const bool bound = !each.pod->record.node.empty();

@@ -4,6 +4,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "ingest/annotations/foreign_requests.h"
 #include "ingest/drafts/shapes.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
@@ -63,7 +64,7 @@ void graft(const GangShape& part, const std::string& name, GangShape& shape) {
     group.name = dns_label(name + "-" + group.name);
     if (group.is_leaf()) group.role += shape.roles.size();
   });
-  shape.roles.insert(shape.roles.end(), part.roles.begin(), part.roles.end());
+  for (const PodRole& role : part.roles) shape.roles.emplace_back(role).has_own_levels = true;
 }
 
 /// Returns the pods below the object that was created from a component.
@@ -91,6 +92,7 @@ void add_component(Reading& in, const Cursor& component, reader::Value status, G
   inner.pods = pods_of_component(in, object.value, status["name"].text());
   inner.root = inner.at(object.value, object.path);
   inner.overlay(object.value["metadata"]);
+  inner.not_honoured = kai_requests(object.value["metadata"]);
   if (component.value["podSets"].size() > 0) {
     inner.add_gang(declared_shape(inner, inner.at(component.value, component.path)), {});
   } else if (kind == in.kind) {
@@ -150,6 +152,7 @@ void read_app_wrapper(Reading& in) {
     shape.roles[r].label = shape.roles[r].pods.name = in.header->name + "-" + std::to_string(r);
   for (PodRole& role : shape.roles) note_what_kueue_sees(in, role);
   if (in.kai()) add_dialect_constraints(in, shape);
+  warn_annotations_above_pods(in, shape);
   in.add_gang(std::make_shared<GangShape>(std::move(shape)), in.pods);
 }
 

@@ -96,6 +96,8 @@ void read_job_spec(Reading& in, const Cursor& spec) {
     all.min_pods = std::max(checked_minimum(gang["minCount"], least, all.count),
                             role.pods.min_count.value_or(0));
   }
+  if (const Cursor basic = scheduling["schedulingPolicy"]["basic"]; basic && all.min_pods > 1)
+    in.not_honoured.push_back(basic.path + " (the pods start together)");
   shape.describe = [](const core::Origin& origin, ExpectedPod& pod) {
     pod.labels["batch.kubernetes.io/job-name"] = origin.name;
   };
@@ -107,7 +109,7 @@ void read_cron_job(Reading& in) {
   if (!in.children("Job").empty()) return in.hand_off(Handoff::kAsDefaults);
   if (in.header->role == Role::kState) return;
   const Cursor job = in.root.map("spec").map("jobTemplate");
-  in.overlay(job.map("metadata").value);
+  in.overlay_inner(job.map("metadata"));
   read_job_spec(in, job.map("spec"));
 }
 

@@ -77,6 +77,20 @@ void add_child_jobs(Reading& in, const ReplicatedJob& job, PodRole& role, GroupD
   }
 }
 
+/// Segments are read from the pod template and from the set, but not from between them.
+void note_kai_requests(Reading& in, const ReplicatedJob& job) {
+  for (std::string& phrase : kai_requests(job.metadata.value)) {
+    const std::string key = phrase.substr(phrase.find(' ') + 1);
+    if (!in.kai() || !key.starts_with("kai.scheduler/segment-")) {
+      in.not_honoured.push_back(std::move(phrase));
+      continue;
+    }
+    job.metadata["annotations"][key].warn(
+        "has no effect here: it is read from the pod template (write it at " +
+        member(job.pods.metadata.path + ".annotations", key) + ")");
+  }
+}
+
 /// The controller makes one group for the set, or for each replicated job if they start in turn.
 /// `replicatedJobs` names other groups.
 void read_scheduling(Reading& in, const Cursor& spec, std::vector<ReplicatedJob>& jobs) {
@@ -193,8 +207,7 @@ GangShape jobset_shape(Reading& in, const std::vector<ReplicatedJob>& jobs) {
     role.kueue.index->sub_label = "jobset.sigs.k8s.io/job-index";
     role.kueue.index->sub_count = job.replicas;
     role.pods.index = job.size.indexed ? role.kueue.index : std::nullopt;
-    for (std::string& phrase : kai_requests(job.metadata.value))
-      in.not_honoured.push_back(std::move(phrase));
+    note_kai_requests(in, job);
     warn_misplaced_annotations(in.context, *in.header, job.metadata.value, job.metadata.path,
                                job.pods.metadata.path);
     warn_misspelt_annotations(in.context, *in.header, job.metadata.value, job.metadata.path);

@@ -30,6 +30,7 @@ void add_ray_head(Reading& in, const Cursor& cluster, GangShape& shape) {
   GroupDraft& leaf = add_leaf(shape);
   leaf.name = head.label = "headgroup";
   leaf.topology = kai_constraint(in, parts.metadata);
+  head.has_own_levels = true;
   // The job that cleans up Redis runs in the room of the head.
   if (cluster["gcsFaultToleranceOptions"] ||
       lower_case(in.header->annotation("ray.io/ft-enabled")) == "true") {
@@ -88,6 +89,7 @@ void add_ray_workers(Reading& in, const Cursor& group, bool autoscaling, GangSha
   leaf.name = name;
   if (autoscaling) leaf.min_pods = least * hosts;
   leaf.topology = kai_constraint(in, parts.metadata);
+  role.has_own_levels = true;
 }
 
 GangShape ray_shape(Reading& in, const Cursor& cluster) {

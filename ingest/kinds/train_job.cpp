@@ -81,10 +81,10 @@ void read_with_runtime(Reading& in, const Cursor& spec, const JobObject& runtime
     return spec["runtimePatches"].refuse("Too many: at most 32 patches are read");
   for (const Cursor& patch : patches)
     set = merged(in, set, patch.map("trainingRuntimeSpec").map("template").value);
-  for (const reader::Value metadata : {set["metadata"], spec.value}) {
-    if (metadata["annotations"] || metadata["labels"]) in.overlay(metadata);
-  }
   const std::string path = "spec.runtimeRef(" + runtime.header.name + ")";
+  for (const Cursor& metadata : {in.at(set["metadata"], path + ".template.metadata"), spec}) {
+    if (metadata["annotations"] || metadata["labels"]) in.overlay_inner(metadata);
+  }
   std::vector<ReplicatedJob> jobs =
       read_replicated_jobs(in, in.at(set, path + ".template").map("spec"));
   for (const Cursor& change : overrides) override_templates(in, change, jobs);

@@ -86,9 +86,10 @@ const RequestCase kRequests[] = {
     {"on both, once",
      waiting_job("annotations: {gpu-memory: '1'}", "annotations: {gpu-memory: '1'}"),
      "annotation gpu-memory"},
-    {"a level on the template is not",
-     waiting_job("", "annotations: {kai.scheduler/topology-required-placement: r}"),
-     "annotation kai.scheduler/topology-required-placement (it has no effect where it stands)"},
+    {"a level of segments that do not exist is not",
+     waiting_job("", "annotations: {kai.scheduler/segment-topology-required-placement: r}"),
+     "annotation kai.scheduler/segment-topology-required-placement (it has no effect where it "
+     "stands)"},
     {"a label", waiting_job("", "labels: {kai.scheduler/subgroup-name: s}"),
      "label kai.scheduler/subgroup-name"},
     {"a pod group of the template",
