@@ -298,6 +298,27 @@ void note_shared_claims(const ReadContext& context, std::vector<core::Workload>&
   }
 }
 
+void note_shared_affinity(const ReadContext& context, std::vector<core::Workload>& workloads) {
+  std::map<std::string_view, std::set<core::Workload*>> users;
+  for (core::Workload& workload : workloads) {
+    for (const std::uint32_t number : workload.templates) {
+      const std::string& peers = context.pod_resources[number].needs.peers;
+      if (!peers.empty() && !workload.status.finished) users[peers].insert(&workload);
+    }
+  }
+  for (const PodObject& pod : context.pods) {
+    const bool is_foreign = !pod.record.node.empty() && pod.record.workload.empty() && !pod.ended;
+    if (is_foreign && pod.needs && users.contains(pod.needs->peers))
+      users[pod.needs->peers].insert(nullptr);
+  }
+  for (const auto& [peers, all] : users) {
+    for (core::Workload* each : all) {
+      if (each != nullptr && all.size() > 1)
+        add_not_honoured(*each, std::string(kAffinityPhrase) + " to the pods of other gangs");
+    }
+  }
+}
+
 void add_needs(const ReadContext& context, const config::Settings& settings,
                const core::Workload& workload, const PodNeeds& needs, const std::string& pod,
                std::int64_t pods, core::PodShape& shape) {

@@ -27,30 +27,50 @@ Branch branch_of(const solver::Gang& gang, std::uint32_t at, const PodSetNameSet
   return branch;
 }
 
-/// Gives each pod set a leaf. False if a pod set asks for something that a leaf cannot.
-bool make_tree(solver::Gang& gang) {
-  const auto is_plain = [](const solver::PodSet& each) {
-    return !each.topology.explicit_request() && !each.min_count && each.filter.preferred.empty();
-  };
-  if (!std::all_of(gang.pod_sets.begin(), gang.pod_sets.end(), is_plain)) return false;
+bool is_plain(const solver::PodSet& pods) {
+  return !pods.topology.explicit_request() && !pods.min_count && pods.filter.preferred.empty();
+}
+
+/// A leaf cannot share a level with another one, and cannot balance a part of its pods.
+bool fits_in_leaf(const solver::PodSet& pods) {
+  const solver::TopologyRequest& asked = pods.topology;
+  return (pods.unit.empty() || !asked.explicit_request()) && (!asked.balance || !pods.min_count);
+}
+
+/// Gives each pod set a leaf, which takes its levels and its minimum.
+void make_tree(solver::Gang& gang) {
   const auto size = static_cast<std::uint32_t>(gang.pod_sets.size());
   gang.groups.resize(size + 1);
   gang.groups[0].end = size + 1;
   gang.groups[0].min_children = size;
   for (std::uint32_t p = 0; p < size; ++p) {
     solver::GangGroup& leaf = gang.groups[p + 1];
-    leaf.name = gang.pod_sets[p].name;
-    leaf.min_pods = gang.pod_sets[p].count;
+    solver::PodSet& pods = gang.pod_sets[p];
+    leaf.name = pods.name;
+    leaf.min_pods = std::exchange(pods.min_count, {}).value_or(pods.count);
+    leaf.topology.required = std::exchange(pods.topology.required, {});
+    leaf.topology.preferred = std::exchange(pods.topology.preferred, {});
+    leaf.balance = std::exchange(pods.topology.balance, {});
+    pods.topology.unconstrained = false;
     leaf.pods_begin = p;
     leaf.pods_end = p + 1;
     leaf.end = p + 2;
-    gang.pod_sets[p].unit.clear();
+    pods.unit.clear();
   }
-  return true;
+}
+
+/// Puts a new group between the branch and its parent.
+void wrap(Branch& branch, const std::string& name) {
+  Branch inner = std::exchange(branch, {{}, true});
+  branch.group.name = name;
+  if (inner.group.name.empty()) std::swap(branch.group.name, inner.group.name);  // It was the root.
+  branch.group.topology.topology = inner.group.topology.topology;
+  branch.group.min_children = 1;
+  branch.children.push_back(std::move(inner));
 }
 
 /// `name` is for a group that is made.
-const Branch& smallest_branch(Branch& from, bool keeps_order, const std::string& name) {
+Branch& smallest_branch(Branch& from, bool keeps_order, const std::string& name) {
   std::vector<Branch>& children = from.children;
   const auto wanted = [](const Branch& each) { return each.wanted; };
   const auto first = std::find_if(children.begin(), children.end(), wanted);
@@ -107,20 +127,43 @@ class BranchWriter {
   std::vector<topology::Amounts> quota_;
 };
 
+std::string unused_name(const std::vector<solver::GangGroup>& groups, const std::string& stem) {
+  std::string name = stem;
+  const auto has_name = [&](const solver::GangGroup& each) { return each.name == name; };
+  for (int n = 2; std::any_of(groups.begin(), groups.end(), has_name); ++n)
+    name = stem + "-" + std::to_string(n);
+  return name;
+}
+
+/// `is_taken` says whether the smallest group cannot take the level, so that it gets a new parent.
+template <class IsTaken>
+solver::GangGroup* regroup(const PodSetNameSet& names, core::Workload& workload,
+                           const IsTaken& is_taken) {
+  if (!workload.gang.is_tree()) make_tree(workload.gang);
+  const std::string name = unused_name(workload.gang.groups, "together");
+  Branch root = branch_of(workload.gang, 0, names);
+  Branch& smallest = smallest_branch(root, workload.origin_label.empty(), name);
+  if (is_taken(smallest.group)) wrap(smallest, name);
+  const std::uint32_t number = BranchWriter(workload).write(root, 0, smallest);
+  return &workload.gang.groups[number];
+}
+
+bool can_be_tree(const solver::Gang& gang, bool (*fits)(const solver::PodSet&)) {
+  return gang.is_tree() || std::all_of(gang.pod_sets.begin(), gang.pod_sets.end(), fits);
+}
+
 }  // namespace
 
 solver::GangGroup* group_of_pod_sets(const PodSetNameSet& names, core::Workload& workload) {
-  if (!workload.gang.is_tree() && !make_tree(workload.gang)) return nullptr;
-  const std::vector<solver::GangGroup>& groups = workload.gang.groups;
-  std::string name = "together";
-  for (int n = 2; std::any_of(groups.begin(), groups.end(),
-                              [&](const auto& each) { return each.name == name; });
-       ++n)
-    name = "together-" + std::to_string(n);
-  Branch root = branch_of(workload.gang, 0, names);
-  const Branch& smallest = smallest_branch(root, workload.origin_label.empty(), name);
-  const std::uint32_t number = BranchWriter(workload).write(root, 0, smallest);
-  return &workload.gang.groups[number];
+  if (!can_be_tree(workload.gang, is_plain)) return nullptr;
+  return regroup(names, workload, [](const solver::GangGroup&) { return false; });
+}
+
+solver::GangGroup* group_without_level(const PodSetNameSet& names, core::Workload& workload) {
+  if (!can_be_tree(workload.gang, fits_in_leaf)) return nullptr;
+  return regroup(names, workload, [](const solver::GangGroup& group) {
+    return group.topology.required.has_value();
+  });
 }
 
 }  // namespace tessera::ingest

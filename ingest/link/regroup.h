@@ -19,5 +19,8 @@ using PodSetNameSet = std::set<std::string>;
 /// minima stay the same by that, and a flat gang becomes a tree. Null: a tree cannot say what the
 /// flat gang asks for.
 solver::GangGroup* group_of_pod_sets(const PodSetNameSet& names, core::Workload& workload);
+/// The same, but the group has no required level yet. The levels, slices and minima of a flat gang
+/// move into its leaves, and its preferred node affinity no longer counts.
+solver::GangGroup* group_without_level(const PodSetNameSet& names, core::Workload& workload);
 
 }  // namespace tessera::ingest

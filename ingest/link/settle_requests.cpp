@@ -132,7 +132,9 @@ void settle_requests(const ReadContext& context, const config::Settings& setting
     count_needs(context, settings, workload);
     name_uncounted_gpus(workload);
   }
-  if (settings.profile_for().pod_constraints) note_shared_claims(context, workloads);
+  if (!settings.profile_for().pod_constraints) return;
+  note_shared_claims(context, workloads);
+  note_shared_affinity(context, workloads);
 }
 
 void settle_requests(const ReadContext& context, Grouping& grouping) {

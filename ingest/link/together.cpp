@@ -7,6 +7,7 @@
 
 #include "ingest/groups/group_levels.h"
 #include "ingest/objects/job_parts.h"
+#include "model/delegation.h"
 #include "topology/derive.h"
 
 namespace tessera::ingest {
@@ -67,6 +68,79 @@ std::vector<const PodSetsByName::value_type*> widest_first(const PodSetsByName& 
   return order;
 }
 
+/// Returns the pod sets of a flat gang that share one topology request, if these are among them.
+std::vector<solver::PodSet*> unit_of(const PodSetNameSet& names, solver::Gang& gang) {
+  std::vector<solver::PodSet*> unit;
+  if (gang.is_tree()) return unit;
+  const solver::PodSet& first =
+      *std::find_if(gang.pod_sets.begin(), gang.pod_sets.end(),
+                    [&](const auto& each) { return names.contains(each.name); });
+  for (solver::PodSet& each : gang.pod_sets) {
+    if (&each == &first || (!first.unit.empty() && each.unit == first.unit)) {
+      unit.push_back(&each);
+    } else if (names.contains(each.name)) {
+      return {};
+    }
+  }
+  return unit;
+}
+
+/// Of two required levels the finer one holds both. Returns false if their order is not known.
+bool tighten(std::optional<topology::Symbol>& required, topology::Symbol label,
+             const topology::TopologySpec& own) {
+  if (required.value_or(label) == label) {
+    required = label;
+    return true;
+  }
+  const std::optional<int> level = own.find_level(label.view()),
+                           other = own.find_level(required.value_or(label).view());
+  if (level && other && *other < *level) required = label;
+  return level && other;
+}
+
+/// Changes a request that the gang has, and leaves a flat gang flat.
+bool require_in_place(topology::Symbol label, const PodSetNameSet& names,
+                      const topology::TopologySpec& own, const std::string& topology,
+                      core::Workload& workload) {
+  const std::vector<solver::PodSet*> unit = unit_of(names, workload.gang);
+  if (unit.empty()) {
+    std::optional<topology::Symbol>* required = levels_of(names, topology, workload).first;
+    return required != nullptr && tighten(*required, label, own);
+  }
+  // A leaf can have a required and a preferred level, but a pod set cannot.
+  if (unit.size() == 1 && unit[0]->topology.preferred) return false;
+  for (solver::PodSet* pods : unit) {
+    if (!tighten(pods->topology.required, label, own)) return false;
+    pods->topology.unconstrained = false;
+    if (std::exchange(pods->topology.preferred, {}))
+      add_not_honoured(workload, "a preferred level of a pod set group with required pod affinity");
+  }
+  return true;
+}
+
+/// Returns why the pod sets cannot be kept in one domain of the label, or an empty text.
+std::string require_level(const core::Inventory& inventory, const topology::TopologySpec& own,
+                          topology::Symbol label, const PodSetNameSet& names,
+                          core::Workload& workload) {
+  if (!own.derived && !own.find_level(label.view())) {
+    return own.name == core::kAddedTopology ? "is no level, because the flavor has no topologyName"
+                                            : "is no level of topology " + own.name;
+  }
+  const std::string topology = name_in_groups(inventory, own);
+  if (require_in_place(label, names, own, topology, workload)) return {};
+  solver::GangGroup* group = group_without_level(names, workload);
+  if (group == nullptr) return "cannot be combined with the gang's other topology requests";
+  group->topology.required = label;
+  for (solver::GangGroup& each : workload.gang.groups) {
+    if (each.topology.topology.empty()) each.topology.topology = topology;
+  }
+  for (const solver::PodSet& pods : workload.gang.pod_sets) {
+    if (!pods.filter.preferred.empty())
+      add_not_honoured(workload, "preferred node affinity in a gang tree");
+  }
+  return {};
+}
+
 }  // namespace
 
 bool require_levels(const ReadContext& context, const PodSetsByName& labels,
@@ -74,23 +148,19 @@ bool require_levels(const ReadContext& context, const PodSetsByName& labels,
   if (labels.empty()) return true;
   const topology::TopologySpec* own = own_topology(context.inventory, workload);
   if (own == nullptr || !workload.invalid.empty()) return false;
+  // No constraint can split a gang of one pod, and the pods of an admitted gang have their places.
+  const bool can_be_split =
+      !workload.status.quota_reserved && (workload.total_pods() > 1 || workload.is_made_of_pods());
   bool all = true;
   for (const auto* each : widest_first(labels)) {
-    const topology::Symbol label(each->first);
-    const std::optional<int> level = own->find_level(label.view());
-    std::optional<topology::Symbol>* required =
-        level || (own->derived && context.further_levels.contains(label))
-            ? levels_of(each->second, name_in_groups(context.inventory, *own), workload).first
-            : nullptr;
-    if (required != nullptr && required->value_or(label) == label) {
-      *required = label;
-      continue;
-    }
-    // Of two required levels the finer one holds both.
-    const std::optional<int> other =
-        required == nullptr ? std::nullopt : own->find_level((*required)->view());
-    if (level && other && *other < *level) *required = label;
-    all = all && level && other;
+    const std::string fault = require_level(context.inventory, *own, topology::Symbol(each->first),
+                                            each->second, workload);
+    all = all && fault.empty();
+    if (fault.empty() || !can_be_split) continue;
+    workload.invalid.push_back(
+        {ErrorCode::kConflict, "spec.affinity.podAffinity: the topologyKey " + each->first + " " +
+                                   fault + ", so the pods cannot be kept together"});
+    return true;
   }
   return all;
 }

@@ -17,7 +17,8 @@ namespace tessera::ingest {
 /// By a node label, or by the name of a ComputeDomain.
 using PodSetsByName = std::map<std::string, PodSetNameSet>;
 
-/// The pod sets of each label must share one domain of it. False if that cannot be said for all.
+/// The pod sets of each label must share one domain of it. A gang that could be split becomes
+/// Invalid if that cannot be required. Returns false if a label is left without effect.
 bool require_levels(const ReadContext& context, const PodSetsByName& labels,
                     core::Workload& workload);
 

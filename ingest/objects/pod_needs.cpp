@@ -55,6 +55,7 @@ class NeedsReader {
   const ObjectHeader& header_;
   const WrittenPod& pod_;
   PodNeeds needs_;
+  bool has_own_peers_ = false;
 };
 
 void NeedsReader::read_claims() {
@@ -140,6 +141,11 @@ bool NeedsReader::take_term(Value term, const std::string& path, bool repels) {
   const auto level =
       context_.asked_name(header_, term["topologyKey"], path + ".topologyKey", label);
   if (level) needs_.together.push_back(*level);
+  // A label that the template lacks comes from the controller, which sets it for each group.
+  for (Value key = term["matchLabelKeys"].first(); key; key = key.next())
+    has_own_peers_ = has_own_peers_ || (header_.kind != "Pod" && !own_label(key.text()));
+  if (needs_.peers.find(*selector) == std::string::npos) needs_.peers += *selector;
+  if (has_own_peers_) needs_.peers.clear();
   return level.has_value();
 }
 
@@ -202,7 +208,7 @@ std::optional<std::string> NeedsReader::own_label(std::string_view key) const {
 
 std::string PodNeeds::key() const {
   if (empty()) return {};
-  std::string text = "/" + compute_domain + ",";
+  std::string text = "/" + compute_domain + "," + peers;
   for (const ClaimName& claim : claims)
     text.append(claim.of_template ? "t" : "c").append(claim.name) += ',';
   for (const topology::Amount& lock : locks) text.append(lock.resource.view()) += ',';

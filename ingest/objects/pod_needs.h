@@ -32,9 +32,10 @@ struct ClaimName {
 
 struct PodNeeds {
   std::vector<ClaimName> claims;
-  std::string compute_domain;                // whose channel a controller will add to the claims
-  topology::Amounts locks;                   // of host ports and of anti-affinity by hostname
-  std::vector<topology::Symbol> together;    // node labels of required affinity
+  std::string compute_domain;              // whose channel a controller will add to the claims
+  topology::Amounts locks;                 // of host ports and of anti-affinity by hostname
+  std::vector<topology::Symbol> together;  // node labels of required affinity
+  std::string peers;  // This stands for the selectors of those terms, if other gangs can have them.
   std::vector<topology::Symbol> near;        // node labels of preferred affinity
   std::vector<topology::Symbol> features;    // The node must have these labels (node_features.h).
   bool binds_ports = false, repels = false;  // where the locks come from

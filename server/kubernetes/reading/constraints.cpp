@@ -119,13 +119,16 @@ class ConstraintReader {
     if (!is_pod()) return;  // A controller adds labels that a template lacks.
     for (const auto& [key, found] : around_.neighbors.repelling(namespace_, labels_, repels))
       avoid(key, found);
-    for (const PodTerm& term : required_pod_terms(namespace_, affinity["podAffinity"])) {
+    for (const PodTerm& term :
+         joint_terms(required_pod_terms(namespace_, affinity["podAffinity"]))) {
       if (!is_readable(term, "podAffinity")) continue;
       const Neighbors::Domains& domains =
           around_.neighbors.selected_by(term, false, reader_).domains;
       if (domains.empty() && !term.selects(namespace_, labels_))
         refuse("spec.affinity.podAffinity: no pod that it selects has a node");
       require(term.topology_key, "In", domains);
+      // In a gang, the key is a required level, which closes the nodes without that label.
+      if (domains.empty() && is_alone()) require_label(term.topology_key);
     }
   }
 
@@ -220,6 +223,12 @@ class ConstraintReader {
     if (values.empty()) return;
     Json terms;
     terms[0]["matchExpressions"][0] = {{"key", key}, {"operator", op}, {"values", values}};
+    require(terms, false);
+  }
+
+  void require_label(const std::string& key) {
+    Json terms;
+    terms[0]["matchExpressions"][0] = {{"key", key}, {"operator", "Exists"}};
     require(terms, false);
   }
 

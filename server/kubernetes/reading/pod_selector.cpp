@@ -2,6 +2,7 @@
 #include "server/kubernetes/reading/pod_selector.h"
 
 #include <algorithm>
+#include <span>
 
 #include "server/objects/object.h"
 
@@ -42,6 +43,31 @@ bool PodSelector::matches(std::string_view packed) const {
            const bool found = value && (!each.op.ends_with("In") || each.values.contains(*value));
            return found == (each.op == "In" || each.op == "Exists");
          });
+}
+
+void PodSelector::narrow(const PodSelector& other) {
+  present_ = present_ && other.present_;
+  requirements_.insert(requirements_.end(), other.requirements_.begin(), other.requirements_.end());
+}
+
+std::vector<PodTerm> joint_terms(std::vector<PodTerm> terms) {
+  if (terms.size() < 2) return terms;
+  PodTerm all = terms[0];
+  for (const PodTerm& each : std::span(terms).subspan(1)) {
+    all.text += each.text;
+    all.selector.narrow(each.selector);
+    if (each.namespaces.empty()) continue;
+    if (all.namespaces.empty()) all.namespaces = each.namespaces;
+    std::erase_if(all.namespaces,
+                  [&](const auto& name) { return !each.namespaces.contains(name); });
+    if (all.namespaces.empty()) all.selector = PodSelector();
+  }
+  for (PodTerm& each : terms) {
+    each.text = all.text + each.topology_key;
+    each.selector = all.selector;
+    each.namespaces = all.namespaces;
+  }
+  return terms;
 }
 
 std::vector<PodTerm> required_pod_terms(const std::string& namespace_name, reader::Value affinity) {

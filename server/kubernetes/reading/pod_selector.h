@@ -20,6 +20,8 @@ class PodSelector {
   /// An absent selector matches no pod, and an empty one matches all.
   explicit PodSelector(reader::Value selector = {});
   bool matches(std::string_view packed) const;
+  /// Afterwards, it matches only pods that `other` matches too.
+  void narrow(const PodSelector& other);
   friend bool operator==(const PodSelector&, const PodSelector&) = default;
 
  private:
@@ -48,5 +50,8 @@ struct PodTerm {
 /// `affinity` is a podAffinity or a podAntiAffinity. The terms by which JobSet and LeaderWorkerSet
 /// make domains exclusive are left out, because the solver knows that rule.
 std::vector<PodTerm> required_pod_terms(const std::string& namespace_name, reader::Value affinity);
+/// kube-scheduler counts a pod for one term of an affinity only if it matches them all. Returns the
+/// terms with that condition in each.
+std::vector<PodTerm> joint_terms(std::vector<PodTerm> terms);
 
 }  // namespace tessera::kubernetes
