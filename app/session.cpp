@@ -239,6 +239,18 @@ void tell_pods(const ingest::Loaded& input, const core::Accounting& accounting,
   }
 }
 
+/// If a missing field has a warning, that says which value is taken in its place.
+std::vector<Error> faults_without_warning(const ingest::Loaded& input) {
+  std::set<std::pair<std::string_view, std::string_view>> warned;
+  for (const Error& each : input.warnings) warned.emplace(each.where.object, each.where.field);
+  std::vector<Error> faults = input.name_faults;
+  std::erase_if(faults, [&](const Error& each) {
+    return each.message.starts_with("Required value") &&
+           warned.contains({each.where.object, each.where.field});
+  });
+  return faults;
+}
+
 }  // namespace
 
 const config::Profile& named_profile(const config::Settings& settings, const std::string& name) {
@@ -451,7 +463,7 @@ void tell_accounting(const Session& session, const core::ClusterView& cluster,
                         counted(accounting.admitted_workloads, "admitted workload; ",
                                 "admitted workloads; ") +
                         asked + topologies);
-  tell_warnings(session.input->name_faults, messages);
+  tell_warnings(faults_without_warning(*session.input), messages);
   tell_warnings(session.input->warnings, messages);
   tell_pods(*session.input, accounting, messages);
   tell_missing_gpus(*session.input, planned, messages);

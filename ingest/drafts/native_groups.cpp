@@ -137,9 +137,12 @@ void apply_minimum(Reading& in, const NativeGroup& group, GangShape& shape) {
   const bool needs_all = group.source == kFieldOfJob
                              ? bool(policy["gang"])
                              : group.source == kFieldOfSet && !policy["basic"];
-  const std::int64_t least = asked.number(1).value_or(needs_all ? pods : 0);
-  if (group.source == kFieldOfJob || group.source == kFieldOfSet)
-    checked_minimum(asked, least, pods);
+  const bool is_field = group.source == kFieldOfJob || group.source == kFieldOfSet;
+  const bool is_composite = static_cast<bool>(policy["gang"]["minGroupCount"]);
+  const std::int64_t least =
+      (is_field || is_composite ? asked.number(1) : required_min_count(policy["gang"]))
+          .value_or(needs_all ? pods : 0);
+  if (is_field) checked_minimum(asked, least, pods);
   if (group.source == kOwnObject && least > pods && !in.kind->suspend.empty()) {
     in.native_terms.held_by = "PodGroup " + group.name + ", whose minCount is " +
                               std::to_string(least) + " while the job has " +
@@ -188,6 +191,11 @@ void note_native_terms(Reading& in, const Cursor& spec) {
   if (mode.text() == "PodGroup" || mode["all"].is(reader::Type::kMap))
     in.native_terms.keeps_surplus = true;
   if (spec.value["resourceClaims"].size() > 0) in.not_honoured.emplace_back(kGroupClaimsPhrase);
+}
+
+std::optional<std::int64_t> required_min_count(const Cursor& gang) {
+  if (gang && !gang["minCount"]) gang["minCount"].invalid("a PodGroup's gang policy needs it");
+  return gang["minCount"].number(1);
 }
 
 void require_level(GroupDraft& group, SharedTopology level, const std::string& name) {

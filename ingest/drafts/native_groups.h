@@ -27,4 +27,7 @@ void add_native_groups(Reading& in, GangShape& shape);
 const ObjectHeader& with_shared_labels(const RuleInput& input, OwnerForest::Node node,
                                        const ObjectHeader& header);
 
+/// Reads `minCount` of a PodGroup's gang policy. Only the policy of a job may omit it.
+std::optional<std::int64_t> required_min_count(const Cursor& gang);
+
 }  // namespace tessera::ingest

@@ -36,6 +36,19 @@ std::size_t position_of(const std::vector<FieldTree::Field>& fields, std::string
   return static_cast<std::size_t>((here ? found : fields.end()) - fields.begin());
 }
 
+/// The design of ResourceInterface writes overrides with two slashes, which Kubernetes refuses.
+std::vector<std::string> faults_of_key(std::string_view key) {
+  constexpr std::string_view kPrefix = "kai.scheduler/";
+  const std::size_t slash = key.find("/.root");
+  if (!key.starts_with(kPrefix) || slash == std::string_view::npos || slash < kPrefix.size())
+    return label_key_faults(key);
+  return {std::string("a key has only one slash: write ")
+              .append(key.substr(kPrefix.size(), slash - kPrefix.size()))
+              .append(".")
+              .append(kPrefix)
+              .append(key.substr(slash + 2))};
+}
+
 }  // namespace
 
 class FieldTree::Parser {
@@ -198,7 +211,7 @@ void FieldCheck::check_keys(const Object& object, const FieldTree::Field& field,
     std::string_view key = entry.key();
     if (!labels && !is_label_key(key)) key = lower = in_lower_case(key);
     if (!is_label_key(key)) {
-      tell_names(object, entry, path, label_key_faults(key), entry.key());
+      tell_names(object, entry, path, faults_of_key(key), entry.key());
       continue;
     }
     if (at == known.size() && at < kKeysKnown) known.emplace_back();

@@ -43,7 +43,7 @@ GroupDraft core_group(Reading& in, OwnerForest::Node node, std::uint32_t depth, 
     }
     std::sort(role.pods.pods.begin(), role.pods.pods.end());
     group = leaf_of(shape, shape.roles.size() - 1);
-    group.min_pods = gang.count("minCount").value_or(1);
+    group.min_pods = required_min_count(gang).value_or(1);
   } else if (depth == kMostGroupLevels) {
     spec["parentCompositePodGroupName"].invalid("at most " + std::to_string(kMostGroupLevels) +
                                                 " groups are read below each other");
@@ -54,8 +54,13 @@ GroupDraft core_group(Reading& in, OwnerForest::Node node, std::uint32_t depth, 
     }
     std::sort(group.children.begin(), group.children.end(),
               [](const GroupDraft& a, const GroupDraft& b) { return a.name < b.name; });
-    group.min_children = checked_minimum(
-        gang["minGroupCount"], gang.count("minGroupCount").value_or(1), std::ssize(group.children));
+    group.min_children = gang.count("minGroupCount").value_or(1);
+    // Until its first child exists, it waits as a group that lacks its pods.
+    if (group.children.empty()) {
+      add_given_role(shape, object.header.name);
+      group = leaf_of(shape, shape.roles.size() - 1);
+      group.min_pods = 1;
+    }
   }
   group.name = depth == 0 ? "" : object.header.name;
   group.topology = native_level(in, spec);

@@ -71,6 +71,7 @@ class PodGroupReader {
   void count_below();
   bool choose_api();
   bool root_counts_groups() const;
+  bool root_exceeds_leaves() const;
   void forbid_beside_design(const WrittenGroup& group);
   void check_minimum(const WrittenGroup& group, bool inner);
   std::int64_t children_needed(const WrittenGroup& group) const;
@@ -254,6 +255,11 @@ bool PodGroupReader::root_counts_groups() const {
          least < root.leaf_pods;
 }
 
+bool PodGroupReader::root_exceeds_leaves() const {
+  const WrittenGroup& root = groups_[0];
+  return !designed_ && root.children > 0 && root.min_member > root.leaf_pods;
+}
+
 /// Whether the object follows KAI's design. False, with errors, if it follows both.
 bool PodGroupReader::choose_api() {
   bool counts_groups = false, as_is = false, only_sums = true, above_groups = false;
@@ -299,6 +305,13 @@ void PodGroupReader::check_minimum(const WrittenGroup& group, bool inner) {
     context_.warning(header_, group.at["minMember"], pods,
                      "is read as the number of subGroups that are needed; KAI's scheduler needs "
                      "minSubGroup for that");
+  } else if (is_spec && root_exceeds_leaves()) {
+    context_.warning(header_, group.at["minMember"], pods,
+                     header_.owners.empty()
+                         ? "is read as the number of pods that are needed in all; KAI's scheduler "
+                           "ignores it beside subGroups"
+                         : "has no effect, because KAI has created the PodGroup: to need that many "
+                           "pods in all, use the annotation tessera.dev/min-pods");
   } else if (group.min_member && inner && is_spec && !designed_) {
     if (!header_.owners.empty()) return;  // KAI has written it, so no user can remove it.
     context_.warning(header_, group.at["minMember"], pods,
@@ -327,6 +340,8 @@ GroupTree PodGroupReader::make_tree() {
     group.topology = written.topology;
     if (written.children > 0) {
       group.min_children = children_needed(written);
+      if (i == 0 && root_exceeds_leaves() && header_.owners.empty())
+        group.min_pods = written.min_member.value_or(0);
     } else {
       group.min_pods = written.min_member.value_or(i == 0 ? 1 : 0);
     }

@@ -284,7 +284,7 @@ TEST(PodGroup, ThatCannotBeReadIsAnErrorAndItsPodsWait) {
 }
 
 const TreeCase kWarnings[] = {
-    {"a minimum of pods beside groups", "minMember: 3, subGroups: [{name: a}]",
+    {"a minimum of pods beside groups", "minMember: 3, subGroups: [{name: a, minMember: 3}]",
      "request.yaml:5:8: PodGroup ns/g: spec.minMember: has no effect: the group has subGroups, "
      "whose "
      "minima count (minSubGroup says how many of them are needed)\n"},
