@@ -14,6 +14,7 @@ set_target_properties(tessera_app PROPERTIES SOURCES "${sources}")
 target_link_libraries(tessera_app PRIVATE PkgConfig::SYSTEMD Boost::headers)
 tessera_embed(tessera_app gang_crd ${CMAKE_SOURCE_DIR}/deploy/chart/crds/gangs.yaml)
 tessera_embed(tessera_app pod_group_crd ${CMAKE_SOURCE_DIR}/deploy/crds/podgroups.yaml)
+tessera_embed(tessera_app pod_group_rules ${CMAKE_SOURCE_DIR}/deploy/crds/podgroup-rules.yaml)
 tessera_embed(tessera_app interface_crd ${CMAKE_SOURCE_DIR}/deploy/crds/resourceinterfaces.yaml)
 
 add_executable(tessera main.cpp)

@@ -5,11 +5,13 @@
 #include <nlohmann/json.hpp>
 
 #include "app/commands/verb_flags.h"
+#include "app/console/command_error.h"
 #include "server/kubernetes/ports/resource.h"
 
 namespace tessera::embedded {
 std::string_view gang_crd();
 std::string_view pod_group_crd();
+std::string_view pod_group_rules();
 std::string_view interface_crd();
 }  // namespace tessera::embedded
 
@@ -25,9 +27,9 @@ RemoteKind definitions_kind() {
   return {"apiextensions.k8s.io", "v1", "CustomResourceDefinition", "customresourcedefinitions"};
 }
 
-void apply_definition(Remote& cluster, const std::string& name, std::string text) {
+void apply(Remote& cluster, const RemoteKind& kind, const std::string& name, std::string text) {
   cluster.call({"PATCH",
-                definitions_kind().path("", name),
+                kind.path("", name),
                 {{"fieldManager", "tessera"}, {"force", "true"}},
                 std::move(text),
                 "application/apply-patch+yaml"});
@@ -37,7 +39,7 @@ int update_crd(const CrdFlags& flags) {
   start_messages(flags.run);
   Remote cluster(access_of(flags.cluster));
   const std::string name = kubernetes::gang_resource().name();
-  apply_definition(cluster, name, std::string(embedded::gang_crd()));
+  apply(cluster, definitions_kind(), name, std::string(embedded::gang_crd()));
   print(definitions_kind().shown(name) + " applied\n");
   return 0;
 }
@@ -58,8 +60,27 @@ const char* install_definition(Remote& cluster, const std::string& name, std::st
   constexpr std::string_view kMetadata = "\nmetadata:\n";
   text.insert(text.find(kMetadata) + kMetadata.size(),
               "  resourceVersion: " + metadata["resourceVersion"].dump() + "\n");
-  apply_definition(cluster, name, std::move(text));
+  apply(cluster, definitions_kind(), name, std::move(text));
   return "applied";
+}
+
+/// The rules concern only a field that KAI's own definition drops, so they are harmless beside it.
+/// The kinds work without them, so a user who may only write definitions gets no error.
+void install_pod_group_rules(Remote& cluster) {
+  const std::string name = "tessera-podgroup-rules", text(embedded::pod_group_rules());
+  const std::size_t second = text.find("\n---\n") + 1;
+  const RemoteKind policies{"admissionregistration.k8s.io", "v1", "ValidatingAdmissionPolicy",
+                            "validatingadmissionpolicies"};
+  const RemoteKind bindings{"admissionregistration.k8s.io", "v1",
+                            "ValidatingAdmissionPolicyBinding",
+                            "validatingadmissionpolicybindings"};
+  try {
+    apply(cluster, policies, name, text.substr(0, second));
+    apply(cluster, bindings, name, text.substr(second));
+    print(policies.shown(name) + " applied\n");
+  } catch (const CommandError& denied) {
+    print(policies.shown(name) + " left out: " + denied.what() + "\n");
+  }
 }
 
 int install_crds(const CrdFlags& flags) {
@@ -71,6 +92,7 @@ int install_crds(const CrdFlags& flags) {
     const char* done = install_definition(cluster, name, std::string(text));
     print(definitions_kind().shown(name) + " " + done + "\n");
   }
+  install_pod_group_rules(cluster);
   return 0;
 }
 

@@ -30,6 +30,27 @@ class PodGroupCase(ClusterCase):
 
 
 class Definitions(PodGroupCase):
+    def test_the_rules_of_the_alternative_syntax_hold_only_at_creation(self):
+        groups = [{"name": "a"}, {"name": "b"}, {"name": "c", "parent": "b"}]
+        valid = {"minMember": 2, "subGroups": groups, "topologyConstraints": {"subGroupSets": []}}
+        sets = [{"subGroups": ["a", "b"]}, {"subGroups": ["a"]}]
+
+        def code(spec):
+            group = manifests.manifest(POD_GROUPS, "PodGroup", "new", self.namespace, spec=spec)
+            return self.api.code("POST", self.path(POD_GROUPS, "PodGroup") + "?dryRun=All", group)
+
+        stored = self.add(POD_GROUPS, "PodGroup", "stored", spec=valid)
+        for change in (
+            {"minMember": 3},
+            {"subGroups": [*groups, {"name": "a"}]},
+            {"subGroups": [groups[0], {"name": "b", "minMember": 2}, groups[2]]},
+            {"topologyConstraints": {"subGroupSets": sets}},
+        ):
+            self.until(f"a refusal of {change}", lambda own=valid | change: code(own) == 422)
+            self.api.patch(stored, {"spec": valid | change})
+        self.assertEqual(code(valid), 200)
+        self.assertEqual(code({"minMember": 9, "subGroups": groups}), 200)
+
     def test_only_our_definitions_are_updated(self):
         theirs, ours = (self.api.get(f"{DEFINITIONS}/{name}") for name in OPTIONAL_DEFINITIONS)
         for each in (theirs, ours):
