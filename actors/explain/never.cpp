@@ -7,6 +7,7 @@
 #include "actors/feasibility/any_order.h"
 #include "actors/feasibility/leaf_room.h"
 #include "actors/queues/shape.h"
+#include "topology/nodes/device_sets.h"
 #include "topology/nodes/planned_taint.h"
 
 namespace tessera::core {
@@ -123,6 +124,23 @@ bool has_running_pods(const Workload& workload) {
                      [](const solver::GangGroup& group) { return !group.running.empty(); });
 }
 
+/// Returns true if a node withholds a device that the gang requests only because allocated devices
+/// use its counters.
+bool awaits_counters(const Workload& workload, std::span<const topology::NodeRecord> nodes) {
+  const Symbol label(topology::kCountersInUseLabel);
+  for (const topology::NodeRecord& node : nodes) {
+    if (!node.usable() || !node.labels.find(label)) continue;
+    for (const solver::PodSet& pods : workload.gang.pod_sets) {
+      for (const auto& [resource, amount] : pods.request) {
+        if (topology::is_device_set(resource) &&
+            node.allocatable.get(resource) < node.capacity.get(resource))
+          return true;
+      }
+    }
+  }
+  return false;
+}
+
 bool searched_as_tree(const Workload& workload, const Attempt& attempt) {
   return workload.gang.is_tree() ||
          (attempt.refusal() && solver::is_of_tree(attempt.refusal()->obstacle));
@@ -172,7 +190,9 @@ void Judge::judge(const Workload& workload, const PlanQueue& queue, Attempt atte
       const bool awaits_plan =
           std::any_of(nodes.begin(), nodes.end(), topology::is_planned) &&
           planner_->evaluate(ignoring_plans(workload), queue, worlds_->empty(), ever()).placed;
-      decision.reason = awaits_plan ? Reason::kTaint : Reason::kNodeHealth;
+      decision.reason = awaits_plan                        ? Reason::kTaint
+                        : awaits_counters(workload, nodes) ? Reason::kTopologyFit
+                                                           : Reason::kNodeHealth;
     } else {
       decision.reason = dominant_reason(workload, queue, attempt, worlds_->current(), now());
       // The nodes that the workload itself chose would do: they have no room now.
@@ -327,7 +347,13 @@ Reason Judge::placement_reason(const Workload& workload, const PlanQueue& queue,
   const std::vector<FilterCause> causes = filter_causes(refusal);
   std::int64_t filtered = 0;
   for (const FilterCause& cause : causes) filtered += cause.leaves;
-  if (filtered > 0 && filtered == refusal.leaves) return causes.front().reason;
+  if (filtered > 0 && filtered == refusal.leaves) {
+    // A selector excludes most nodes on purpose, and then a taint may close the chosen ones.
+    const bool needs_only_tolerations =
+        causes.size() > 1 && causes.front().kind != CauseKind::kTaint &&
+        planner_->evaluate(lifted(workload, CauseKind::kTaint), queue, books, rule).placed;
+    return needs_only_tolerations ? Reason::kTaint : causes.front().reason;
+  }
   std::int64_t excluded = 0;
   for (const solver::CauseCount& count : refusal.causes) excluded += count.leaves;
   for (const FilterCause& cause : causes) {

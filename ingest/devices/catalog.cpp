@@ -72,9 +72,12 @@ DeviceUse DeviceCatalog::use_of(const ClaimObject::Request& request,
   if (!of_class.is_exact) {
     ignored.push_back("a CEL term outside Tessera's subset, of DeviceClass " +
                       request.device_class);
-  } else if (!request.selector.is_exact()) {
+  } else if (!request.selector.is_exact() || !own.is_exact) {
     ignored.emplace_back("a CEL term outside Tessera's subset");
   }
+  if (of_class.shares_counters)
+    ignored.push_back("counters that DeviceClass " + request.device_class +
+                      " shares with another class, until the devices are allocated,");
   if (!own.failure.empty() || !of_class.failure.empty()) {
     ignored.push_back("a selector that fails (" +
                       (own.failure.empty() ? of_class.failure : own.failure) + ")");

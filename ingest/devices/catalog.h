@@ -31,6 +31,7 @@ struct DeviceCatalog {
     std::int64_t least = 0, most = 0;
     std::string failure = {};         // This says why its selector fails on a device.
     bool stands_for_subsets = false;  // DeviceSet describes this.
+    bool shares_counters = false;     // Devices of another class use the counters of its own.
     friend bool operator==(const Set&, const Set&) = default;
   };
 

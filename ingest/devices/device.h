@@ -31,7 +31,9 @@ class DeviceFields {
     packed_.append(key_of(section, name))
         .append(1, static_cast<char>(field.type))
         .append(field.text);
+    has_other_type_ = has_other_type_ || field.type == Type::kOther;
   }
+  bool has_other_type() const { return has_other_type_; }
 
   std::optional<Field> find(Section section, std::string_view name) const {
     const std::string key = key_of(section, name);
@@ -47,6 +49,7 @@ class DeviceFields {
   }
 
   std::string packed_;
+  bool has_other_type_ = false;
 };
 
 /// Amounts in thousandths, by "SET/COUNTER". The parts of one GPU share such counters.

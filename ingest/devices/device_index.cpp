@@ -307,6 +307,7 @@ void DeviceIndex::count(const Node& node, int sign) {
       ++sizes[set];
       set->other_than_gpus += entry.is_gpu() ? 0 : sign;
       set->uncountable += entry.slice->node.empty() ? sign : 0;
+      set->undecided += set->is_undecided(entry.slice->driver, *entry.device) ? sign : 0;
     }
     for (CountedSet* set : entry.failing_sets) {
       const std::string failure = set->failure(entry.slice->driver, *entry.device);
@@ -316,6 +317,21 @@ void DeviceIndex::count(const Node& node, int sign) {
   for (const auto& [set, size] : sizes) {
     set->nodes_by_size[size] += sign;
     if (set->nodes_by_size[size] == 0) set->nodes_by_size.erase(size);
+  }
+  count_contested(node, sign);
+}
+
+void DeviceIndex::count_contested(const Node& node, int sign) {
+  std::map<std::string_view, std::int64_t> users;  // These are devices, by counter.
+  std::map<std::pair<CountedSet*, std::string_view>, std::int64_t> users_of_class;
+  for (const Entry& entry : node.entries) {
+    for (const auto& [counter, amount] : entry.device->consumes) {
+      users[counter] += entry.sets.empty() ? 0 : 1;
+      for (CountedSet* set : entry.sets) users_of_class[{set, counter}] += 1;
+    }
+  }
+  for (const auto& [key, own] : users_of_class) {
+    if (key.first->selector.empty() && own < users[key.second]) key.first->contested += sign * own;
   }
 }
 
@@ -331,8 +347,8 @@ DeviceCatalog DeviceIndex::catalog() const {
     if (set.demand == DeviceSet::Demand::kNone || set.uncountable > 0) continue;
     DeviceCatalog::Set& own =
         out.sets[key] = {set.resource, set.device_class->extended_resource,
-                         !sizes.empty() && set.other_than_gpus == 0,
-                         set.selector.is_exact() && set.device_class->selector.is_exact()};
+                         !sizes.empty() && set.other_than_gpus == 0, set.is_exact()};
+    own.shares_counters = set.contested > 0;
     own.stands_for_subsets = set.stands_for_subsets;
     if (!set.failures.empty()) own.failure = set.failures.begin()->first;
     if (set.demand != DeviceSet::Demand::kAll) continue;
@@ -357,10 +373,10 @@ void DeviceIndex::equip(topology::NodeRecord& node) const {
     offered.add(resources_of(entry).times(entry.is_offered ? 1 : 0));
     if (entry.is_offered && entry.device->is_ordinary)
       node.labels.set(Symbol(driver_label(entry.slice->driver)), Symbol(kDeviceLabelValue));
-    const bool is_blocked =
-        !entry.is_offered && holder_of(entry) == nullptr &&
-        !(room.fits(*entry.slice, *entry.device) && is_pool_complete(found->second, *entry.slice));
+    const bool is_blocked = !entry.is_offered && holder_of(entry) == nullptr;
     if (is_blocked) blocked.add(resources_of(entry));
+    if (is_blocked && !room.fits(*entry.slice, *entry.device))
+      node.labels.set(Symbol(topology::kCountersInUseLabel), Symbol(kDeviceLabelValue));
     for (const CountedSet* set : entry.possible_sets) possible.add(resources_of(*set));
     for (const CountedSet* set : entry.sets) {
       if (set->demand == DeviceSet::Demand::kNone) continue;
@@ -410,7 +426,7 @@ DeviceUse DeviceIndex::use_of(const ClaimObject& claim) const {
   for (const ClaimObject::Request& request : claim.requests) {
     if (!request.takes_all || !sets_.contains(request.set())) continue;
     const CountedSet& set = sets_.at(request.set());
-    if (set.selector.is_exact() && set.device_class->selector.is_exact())
+    if (set.is_exact())
       use.room.set(topology::whole_set_resource(set.resource), topology::kWholeSet);
   }
   if (claim.source != ClaimObject::Source::kContainers) return use;

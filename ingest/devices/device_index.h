@@ -59,8 +59,14 @@ class DeviceIndex {
  private:
   struct CountedSet : DeviceSet {
     std::map<std::int64_t, std::int64_t> nodes_by_size = {};
-    std::int64_t other_than_gpus = 0, uncountable = 0;  // These are numbers of devices.
+    // These are numbers of devices.
+    std::int64_t other_than_gpus = 0, uncountable = 0, undecided = 0;
+    std::int64_t contested = 0;  // They share counters with a device outside their class.
     std::map<std::string, std::int64_t> failures = {};  // Devices, by why a selector fails.
+
+    bool is_exact() const {
+      return selector.is_exact() && device_class->selector.is_exact() && undecided == 0;
+    }
   };
   using Sets = std::vector<CountedSet*>;
   /// A device of the newest generation of its pool.
@@ -92,6 +98,7 @@ class DeviceIndex {
   void limit_by_counters(const Node& node, topology::Amounts& offered) const;
   void classify(Entry& entry, const Sets& sets) const;
   static void count(const Node& node, int sign);
+  static void count_contested(const Node& node, int sign);
   std::vector<std::string> nodes_of_pool(const std::string& pool,
                                          std::size_t most = SIZE_MAX) const;
   const Entry* find_entry(const ClaimObject::Allocated& device) const;

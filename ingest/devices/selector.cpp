@@ -284,6 +284,12 @@ bool DeviceSelector::may_match(std::string_view driver, const DeviceFields& fiel
   return result.type == cel::Type::kUnknown || result.is(true);
 }
 
+bool DeviceSelector::is_undecided(std::string_view driver, const DeviceFields& fields) const {
+  return root_ && fields.has_other_type() &&
+         cel::Evaluator{driver, fields, FieldTrust::kComplete}.evaluate(*root_).type ==
+             cel::Type::kUnknown;
+}
+
 std::string DeviceSelector::failure(std::string_view driver, const DeviceFields& fields) const {
   if (!root_) return {};
   cel::Datum result = cel::Evaluator{driver, fields, FieldTrust::kComplete}.evaluate(*root_);

@@ -28,6 +28,8 @@ class DeviceSelector {
   std::uint64_t hash() const { return hash_; }
   /// Returns false if a term is outside the subset or its limits.
   bool is_exact() const { return is_exact_; }
+  /// Returns true if the result depends on a field that cannot be evaluated, such as a list.
+  bool is_undecided(std::string_view driver, const DeviceFields& fields) const;
   /// Returns true unless the result is certain to be false or an error.
   bool may_match(std::string_view driver, const DeviceFields& fields,
                  FieldTrust trust = FieldTrust::kComplete) const;

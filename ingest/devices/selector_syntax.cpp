@@ -144,6 +144,14 @@ Term parse_list(Tokens inside, std::size_t depth) {
   return list;
 }
 
+/// Go also accepts (?<name>...), which older versions of RE2 know only as (?P<name>...).
+std::string in_syntax_of_re2(std::string pattern) {
+  for (std::size_t at = 0; at < pattern.size(); at += pattern[at] == '\\' ? 2 : 1) {
+    if (std::string_view(pattern).substr(at).starts_with("(?<")) pattern.insert(at + 2, "P");
+  }
+  return pattern;
+}
+
 /// Only a literal pattern is in the subset, so that it is compiled once.
 Term match_of(Term text, const Term& pattern) {
   if (pattern.op != Op::kString) return {};
@@ -151,7 +159,7 @@ Term match_of(Term text, const Term& pattern) {
   options.set_max_mem(kMostBytesOfPattern);
   options.set_never_capture(true);
   Term term = term_of(Op::kMatches, std::move(text));
-  term.pattern = std::make_shared<const RE2>(pattern.text, options);
+  term.pattern = std::make_shared<const RE2>(in_syntax_of_re2(pattern.text), options);
   return term.pattern->error_code() == RE2::ErrorPatternTooLarge ? Term() : term;
 }
 

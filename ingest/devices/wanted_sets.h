@@ -26,6 +26,10 @@ struct DeviceSet {
     return device_class->selector.may_match(driver, device.fields, trust) &&
            selector.may_match(driver, device.fields, trust);
   }
+  bool is_undecided(std::string_view driver, const Device& device) const {
+    return device_class->selector.is_undecided(driver, device.fields) ||
+           selector.is_undecided(driver, device.fields);
+  }
   /// Says why a selector fails on a device. The request sees only the devices of its class.
   std::string failure(std::string_view driver, const Device& device) const {
     if (selector.empty()) return device_class->selector.failure(driver, device.fields);

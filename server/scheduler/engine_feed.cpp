@@ -455,8 +455,11 @@ void EngineFeed::take(const core::RefusedWorkload& refused) {
       reason == core::Reason::kPatience) {
     core::Reason& known = shapes_[core::text_hash(
         shape_of(*refused.workload, known_->directory.queues().at(refused.cluster_queue)))];
-    // The connector resumes each job with this reason, to see which tolerations its pods get.
-    if (std::exchange(known, reason) != reason && reason == core::Reason::kTaint)
+    // The connector may resume a job with these reasons, to see which tolerations its pods get.
+    const bool is_of_filter = reason == core::Reason::kTaint ||
+                              reason == core::Reason::kNodeSelector ||
+                              reason == core::Reason::kAffinity;
+    if (std::exchange(known, reason) != reason && is_of_filter)
       retells_ = retells_ || gangs_.awaits_orders();
   }
   refused_.insert(refused.gang);

@@ -316,7 +316,7 @@ const ClaimCase kClaimCases[] = {
                "{name: a}, {name: b, attributes: {type: {string: mig}}}, {name: c, taints: "
                "[{effect: NoSchedule}]}",
                2),
-     kTwoGpus + claiming_job("t", 1, spec(0, claims("g"))), "", "the largest node has 1"},
+     kTwoGpus + claiming_job("t", 1, spec(0, claims("g"))), "", "NodeHealth"},
     {"AMappedClass", nodes({{'a', 2}}) + slice("a2", "nic.example.com", kFourDevices),
      claim_template("nic", "deviceClassName: nic.example.com") +
          claiming_job("t", 1, spec(0, claims("nic"))),

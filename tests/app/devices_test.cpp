@@ -112,6 +112,43 @@ TEST(CountedDevices, AreOnlyThoseThatCanBeAllocatedTogether) {
   EXPECT_EQ(node_with(slice("a", kTwoDevices, 2), 1), "b") << "the pool lacks a slice";
 }
 
+Answer table_of(const std::string& cluster, const std::string& spec) {
+  const Scratch scratch;
+  const std::string common = node("a") + object("DeviceClass", "nic.example.com", "spec: {}");
+  return tessera({"schedule", "-C", scratch.file("c.yaml", common + cluster + claim_template(spec)),
+                  "-f", scratch.file("p.yaml", pod(kOfTemplate))});
+}
+
+TEST(CountedDevices, ATaintedOneIsAMatterOfHealthButCountersInUseAreNot) {
+  const std::string tainted = "{name: x}, {name: y, taints: [{key: xid, effect: NoSchedule}]}";
+  EXPECT_THAT(table_of(slice("a", tainted), wanting(2)).out, ContainsRegex("Waits.*NodeHealth"));
+  const std::string uses = ", consumesCounters: [{counterSet: s, counters: {m: {value: 1}}}]}";
+  const std::string rivals = slice("a", "{name: x" + uses + ", {name: y" + uses, 1,
+                                   "{name: s, counters: {m: {value: 1}}}");
+  const std::string holder = pod(std::string(kOfClaim) + "nodeName: a, ", "", "first") +
+                             allocated("a", "x", "{resource: pods, name: first}");
+  EXPECT_THAT(table_of(rivals + holder, wanting(2)).out, ContainsRegex("Waits.*TopologyFit"));
+}
+
+TEST(CountedDevices, GetAWarningForListsAndForCountersOfTwoClasses) {
+  const std::string list = slice("a", "{name: x, attributes: {links: {strings: [p, q]}}}");
+  EXPECT_THAT(table_of(list, wanting(1, "'z' in device.attributes['d'].links")).err,
+              HasSubstr("not honoured: a CEL term"));
+  EXPECT_THAT(table_of(list, wanting(1)).err, testing::Not(HasSubstr("not honoured")));
+
+  const std::string uses = ", consumesCounters: [{counterSet: s, counters: {m: {value: 1}}}]}";
+  const std::string parts =
+      slice("a", "{name: x, attributes: {half: {bool: true}}" + uses + ", {name: y" + uses, 1,
+            "{name: s, counters: {m: {value: 1}}}");
+  const std::string halves =
+      object("DeviceClass", "half",
+             R"(spec: {selectors: [{cel: {expression: "has(device.attributes['d'].half) "}}]})");
+  EXPECT_THAT(table_of(parts + halves,
+                       "{devices: {requests: [{name: r, exactly: {deviceClassName: half}}]}}")
+                  .err,
+              HasSubstr("counters that DeviceClass half shares with another class"));
+}
+
 TEST(CountedDevices, AShareableOneLeavesOnlyItsNodeUncounted) {
   const std::string cluster =
       slice("a", "{name: x, allowMultipleAllocations: true}") + claim_template(wanting(1));

@@ -12,6 +12,8 @@ namespace tessera::topology {
 inline constexpr std::string_view kDevicePrefix = "devices.tessera.dev/";
 /// The name of a feature that a node declares follows this prefix in a label of its record.
 inline constexpr std::string_view kFeaturePrefix = "devices.tessera.dev/feature.";
+/// The record of a node has this label while allocated devices use the counters of a free one.
+inline constexpr std::string_view kCountersInUseLabel = "devices.tessera.dev/counters.in-use";
 /// A node offers this amount of whole_set_resource(), less 1 for each tainted device. A request for
 /// all devices takes this amount, and any other request takes 1 for each device.
 inline constexpr std::int64_t kWholeSet = 1'000'000;

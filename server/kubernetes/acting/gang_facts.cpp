@@ -101,6 +101,26 @@ bool could_evict_for_quota(const Mirror& mirror, const core::WorkloadState& gang
          (outranks_others && queue->preemption.within_queue != kNever);
 }
 
+/// Returns true if a pod selects a node that has a taint which it does not tolerate.
+bool selects_tainted_node(const Mirror& mirror, const core::Workload& workload) {
+  bool found = false;
+  mirror.nodes().for_each([&](const topology::NodeRecord& node) {
+    if (found || node.taints.empty() || !node.usable()) return;
+    topology::Toleration everything;
+    everything.op = topology::TolerationOperator::kExists;
+    for (const solver::PodSet& pods : workload.gang.pod_sets) {
+      const auto is_closed = [&](const topology::Taint& taint) {
+        return !mirror.queues().tolerates(taint, pods.filter);
+      };
+      const bool is_selected = topology::test_node(node, pods.filter, {everything}).cause ==
+                               topology::FilterCause::kNone;
+      found =
+          found || (is_selected && std::any_of(node.taints.begin(), node.taints.end(), is_closed));
+    }
+  });
+  return found;
+}
+
 }  // namespace
 
 PodPlaces::PodPlaces(const core::WorkloadState& gang) : workload_(gang.workload) {
@@ -129,6 +149,8 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
 bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang, bool outranks_others) {
   if (gang.reason == core::Reason::kGated) return gang.workload->held_by_template;
   if (ingest::control_of(*gang.workload).may_lack_gate) return false;
+  if (gang.reason == core::Reason::kNodeSelector || gang.reason == core::Reason::kAffinity)
+    return selects_tainted_node(mirror, *gang.workload);
   if (gang.reason != core::Reason::kTopologyFit &&
       !could_evict_for_quota(mirror, gang, outranks_others))
     return gang.reason == core::Reason::kTaint;

@@ -37,6 +37,7 @@ TEST(DeviceSelectors, FollowTheRulesOfCel) {
        {"device.driver == \"d.io\"", "$.rdma // a comment", "$['model'] == 'GB\\'200'",
         "$.numa < 0 && $.numa >= -1 && $.numa <= -1", "$.numa in [3, -1,]",
         "has($.rdma) && !has($.gone) && 'model' in $", "$.model.lowerAscii().startsWith('gb')",
+        "$.model.matches('(?<maker>GB)') && !$.model.matches(r'\\(?<B')",
         "$.model.endsWith('00') && $.model.contains('B')",
         "device.attributes['other.io'].fabric > 'east'", "true || false && false", "$.gone || true",
         "$.numa != 'text'", "size($.model) > 1 || $.rdma", memory + " == quantity('1024Mi')",
