@@ -186,6 +186,10 @@ std::vector<ServerField> kubernetes_fields() {
       number_field(
           "kubernetes.provisioning.joinTimeout", kTime, &Server::join_timeout,
           "How long a request may go unaccepted, and how long its nodes may take to join."),
+      {.path = "kubernetes.provisioning.podTemplateLabels",
+       .about = "Labels of the PodTemplates that a request names, each written as KEY=VALUE.",
+       .type = kList,
+       .list = &Server::template_labels},
       number_field("kubernetes.provisioning.settleTime", kTime, &Server::settle_time,
                    "How long each requested node must be ready before the gang starts.")};
   fields.insert(fields.end(), others.begin(), others.end());
@@ -225,6 +229,8 @@ std::string ServerField::written(const ServerSettings& settings) const {
 std::string ServerField::set(ServerSettings& settings, std::string_view value) const {
   const std::string shown = "\"" + std::string(value) + "\"";
   if (list != nullptr) {
+    const bool lacks_key = value.starts_with('=') || value.find('=') == std::string_view::npos;
+    if (list == &Server::template_labels && lacks_key) return shown + " must be KEY=VALUE";
     (settings.*list).emplace_back(value);
     return value.empty() ? "must not be empty" : "";
   }

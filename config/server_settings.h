@@ -53,6 +53,7 @@ struct ServerSettings {
   std::optional<std::int64_t> evict_below_priority;
   std::int64_t bind_timeout = 120 * kNanosPerSecond, max_requests_in_flight = 32;
   bool provisions = false;
+  std::vector<std::string> template_labels;  // Each is KEY=VALUE.
   std::int64_t join_timeout = 900 * kNanosPerSecond, settle_time = 30 * kNanosPerSecond;
   std::string lease_namespace = "tessera-system", lease_name = "tessera";
   std::int64_t lease_duration = 15 * kNanosPerSecond, retry_period = 2 * kNanosPerSecond;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "model/delegation.h"
 #include "output/text/kueue_text.h"
 #include "output/text/names.h"
 #include "topology/text/nearest.h"
@@ -53,8 +54,27 @@ std::string unknown_level(const core::ClusterView& cluster, const FlavorRejectio
     known.push_back(level_name(*topology, i));
     list += (list.empty() ? "" : ", ") + known.back();
   }
+  const bool is_added = topology->name == core::kAddedTopology;
   return level + "topology " + topology->name + " (levels: " + list + ")" +
-         did_you_mean(r.level.view(), known);
+         (is_added ? ", because flavor " + r.flavor + " has no topologyName"
+                   : did_you_mean(r.level.view(), known));
+}
+
+/// Says what closes the nodes. The text is empty unless all nodes are closed.
+std::string closed_nodes_text(const solver::Refusal& refusal) {
+  using enum solver::CauseCount::Kind;
+  std::vector<std::string> parts;
+  std::int64_t closed = 0;
+  for (const solver::CauseCount& each : refusal.causes) {
+    if (each.kind == kDomain) continue;
+    closed += each.leaves;
+    parts.push_back(counted(each.leaves, "has ", "have ") +
+                    (each.kind == kTaint      ? "the untolerated taint " + each.detail
+                     : each.kind == kResource ? "too little " + each.detail
+                     : each.kind == kAffinity ? "labels that the node affinity excludes"
+                                              : "labels that the node selector excludes"));
+  }
+  return closed < refusal.leaves ? "" : joined_with_and(parts);
 }
 
 std::string quota_clause(const FlavorRejection& r) {
@@ -185,10 +205,14 @@ std::string lacking_text(const solver::Refusal& refusal, const topology::Topolog
     return counted(refusal.need, "pod needs", "pods need") + " a new place in " +
            level_name(*topology, refusal.level) + " " + refusal.level_b.str() + ", which has " +
            (refusal.fits == 0 ? "no room" : "room for only " + std::to_string(refusal.fits));
-  if (refusal.obstacle == Obstacle::kNoneFits || refusal.obstacle == Obstacle::kSomeFit)
+  if (refusal.obstacle == Obstacle::kNoneFits || refusal.obstacle == Obstacle::kSomeFit) {
+    const std::string closed = closed_nodes_text(refusal);
     return counted(refusal.need * refusal.slice_size, "pod needs", "pods need") +
-           " a new place, and the gang's topology request leaves room for " +
-           std::to_string(refusal.fits * refusal.slice_size);
+           " a new place, and " +
+           (closed.empty() ? "the gang's topology request leaves room for " +
+                                 std::to_string(refusal.fits * refusal.slice_size)
+                           : "no node can take one: " + closed);
+  }
   return "the domains that its topology request allows do not have enough room";
 }
 

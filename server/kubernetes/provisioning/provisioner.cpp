@@ -147,6 +147,8 @@ Provisioner::Step Provisioner::without_nodes(const core::WorkloadState& gang,
   if (!size_) size_ = gang.workload->total_pods();
   if (!is_provisioned && size_ != gang.workload->total_pods())
     return give_back("its size has changed, so it needs another request");
+  if (seen != all.end() && !is_provisioned && is_outdated(gang, seen->second))
+    return give_back("its ProvisioningRequestConfig has changed, so it needs another request");
   if (seen != all.end()) return follow_request(gang, check, seen->second);
   if (const std::string fault = catalog().fault_of(check); !fault.empty()) return {fault};
   Step step{"ProvisioningRequest " + attempt_.request + " is being created"};
@@ -186,15 +188,36 @@ Provisioner::Step Provisioner::begin_attempt(const core::WorkloadState& gang,
   attempt_.templates = std::ssize(pods);
   attempt_.managed_resources = config.managed_resources;
   has_settled_ = false;
+  lacking_details_.clear();
   size_ = gang.workload->total_pods();
   return {"ProvisioningRequest " + attempt_.request + " is being created"};
 }
 
+/// The annotations of the job go before those of its first pod, and both before the config.
+RequestParameters Provisioner::parameters_of(const core::WorkloadState& gang,
+                                             const ProvisioningConfig& config) const {
+  RequestParameters all;
+  if (const Job* job = shared_.mirror.job(*gang.workload)) all = job->request_parameters;
+  if (const auto& pods = shared_.mirror.members(gang.workload->uid); !pods.empty())
+    all.merge(RequestParameters(pods.begin()->second->request_parameters));
+  all.insert(config.parameters.begin(), config.parameters.end());
+  return all;
+}
+
+/// As in Kueue, only the class and the config's own parameters count.
+bool Provisioner::is_outdated(const core::WorkloadState& gang, const SeenRequest& request) const {
+  const ProvisioningConfig* config = catalog().config_of(check_);
+  if (config == nullptr || config->class_name.empty()) return false;
+  const RequestParameters wanted = parameters_of(gang, *config);
+  const auto differs = [&](const auto& each) {
+    const auto own = request.parameters.find(each.first);
+    return own == request.parameters.end() || own->second != wanted.at(each.first);
+  };
+  return config->class_name != attempt_.class_name ||
+         std::any_of(config->parameters.begin(), config->parameters.end(), differs);
+}
+
 void Provisioner::create_request(const core::WorkloadState& gang) {
-  std::map<std::string, std::string> parameters;
-  if (const Job* job = shared_.mirror.job(*gang.workload)) parameters = job->request_parameters;
-  const auto& defaults = catalog().config_of(check_)->parameters;
-  parameters.insert(defaults.begin(), defaults.end());
   const std::vector<RequestedPods> pods =
       requested_pods(gang, shared_.mirror.queues(), attempt_.managed_resources);
   // The pods have changed since the attempt was recorded, so its templates are no longer right.
@@ -202,7 +225,9 @@ void Provisioner::create_request(const core::WorkloadState& gang) {
     is_ending_ = true;
     return calls_.wake();
   }
-  writer_.create(attempt_, pods, parameters);
+  writer_.create(
+      attempt_, pods,
+      {parameters_of(gang, *catalog().config_of(check_)), shared_.settings.template_labels});
 }
 
 Provisioner::Step Provisioner::follow_request(const core::WorkloadState& gang,
@@ -227,9 +252,16 @@ Provisioner::Step Provisioner::follow_request(const core::WorkloadState& gang,
   const ProvisioningConfig* config = catalog().config_of(check);
   if (config == nullptr) return give_back(catalog().fault_of(check));
   for (const auto& [label, detail] : config->label_details) {
-    if (!request.details.contains(detail))
-      return fail(check, std::string(name).append(" lacks the detail ").append(detail));
-    attempt_.node_selector[label] = request.details.at(detail);
+    if (request.details.contains(detail)) {
+      attempt_.node_selector[label] = request.details.at(detail);
+    } else if (lacking_details_.insert(detail).second) {
+      announce_("ProvisioningDetailMissing",
+                std::string(name)
+                    .append(" lacks the detail ")
+                    .append(detail)
+                    .append(", so the pods get no node selector for " + label),
+                true);
+    }
   }
   step.directive.order = order_to_pass(passed(gang, check));
   return step;

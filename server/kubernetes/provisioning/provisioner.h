@@ -40,6 +40,9 @@ class Provisioner : public NodeOrders {
   Step begin_attempt(const core::WorkloadState& gang, const std::string& check);
   Step follow_request(const core::WorkloadState& gang, const std::string& check,
                       const SeenRequest& request);
+  RequestParameters parameters_of(const core::WorkloadState& gang,
+                                  const ProvisioningConfig& config) const;
+  bool is_outdated(const core::WorkloadState& gang, const SeenRequest& request) const;
   Step fail(const std::string& check, const std::string& why);
   Step after_failure(const std::string& check) const;
   Step give_back(const std::string& why) const;
@@ -55,8 +58,9 @@ class Provisioner : public NodeOrders {
   RequestWriter writer_;
   bool is_ending_;  // The request of `attempt_` belongs to an admission that has ended.
   bool has_settled_ = false;
-  std::optional<std::int64_t> size_;  // The gang had this many pods when its attempt began.
-  std::string check_;                 // The request is for this check.
+  std::optional<std::int64_t> size_;       // The gang had this many pods when its attempt began.
+  std::string check_;                      // The request is for this check.
+  std::set<std::string> lacking_details_;  // An Event has named these for the present request.
   std::string refusal_;
   std::uint64_t refused_gang_ = 0;  // `refusal_` holds while the gang has this hash.
 };

@@ -21,8 +21,7 @@ bool RequestWriter::may_send(const std::string& purpose) {
 }
 
 void RequestWriter::create(const ProvisioningAttempt& attempt,
-                           const std::vector<RequestedPods>& pods,
-                           const std::map<std::string, std::string>& parameters) {
+                           const std::vector<RequestedPods>& pods, const RequestOptions& options) {
   const RequestOwner owner{record_.name(), record_.current()->uid};
   removed_.clear();
   bool has_templates = true;
@@ -31,10 +30,11 @@ void RequestWriter::create(const ProvisioningAttempt& attempt,
     if (templates_.contains(name)) continue;
     has_templates = false;
     if (may_send(purpose_of(name)))
-      send_create(name, create_template(owner, name, pods[i]), nullptr);
+      send_create(name, create_template(owner, name, pods[i], options.template_labels), nullptr);
   }
   if (has_templates && may_send(purpose_of(attempt.request))) {
-    send_create(attempt.request, create_provisioning_request(owner, attempt, pods, parameters),
+    send_create(attempt.request,
+                create_provisioning_request(owner, attempt, pods, options.parameters),
                 &provisioning_request_resource());
   }
 }

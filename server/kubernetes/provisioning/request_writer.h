@@ -23,7 +23,7 @@ class RequestWriter {
 
   /// Takes the next step: first the templates, and then the request. The Gang must exist.
   void create(const ProvisioningAttempt& attempt, const std::vector<RequestedPods>& pods,
-              const std::map<std::string, std::string>& parameters);
+              const RequestOptions& options);
   /// Returns true once the request of the attempt and its templates are gone, even if the watch has
   /// never shown them. A denied deletion counts too, so that the gang does not keep its quota.
   bool remove(const ProvisioningAttempt& attempt);

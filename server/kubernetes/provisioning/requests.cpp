@@ -95,8 +95,12 @@ const Resource& pod_template_resource() {
 }
 
 Request create_template(const RequestOwner& gang, const std::string& name,
-                        const RequestedPods& pods) {
+                        const RequestedPods& pods, const std::vector<std::string>& labels) {
   Json object;
+  for (const std::string& label : labels) {
+    const std::size_t equals = label.find('=');
+    object["metadata"]["labels"][label.substr(0, equals)] = label.substr(equals + 1);
+  }
   object["template"]["spec"] = api::json_of(pods.spec);
   return create_owned(pod_template_resource(), gang, name, std::move(object));
 }

@@ -21,6 +21,12 @@ struct RequestedPods {
   std::int64_t count = 0;
 };
 
+/// What Tessera adds to the objects of a request.
+struct RequestOptions {
+  std::map<std::string, std::string> parameters;
+  std::vector<std::string> template_labels;  // Each is KEY=VALUE.
+};
+
 /// Returns the admitted pods that use a managed resource. Equal templates are merged.
 std::vector<RequestedPods> requested_pods(const core::WorkloadState& gang,
                                           const QueueCatalog& queues,
@@ -37,7 +43,7 @@ std::string template_name(const std::string& request, std::int64_t position);
 const Resource& pod_template_resource();
 
 Request create_template(const RequestOwner& gang, const std::string& name,
-                        const RequestedPods& pods);
+                        const RequestedPods& pods, const std::vector<std::string>& labels);
 Request create_provisioning_request(const RequestOwner& gang, const ProvisioningAttempt& attempt,
                                     const std::vector<RequestedPods>& pods,
                                     const std::map<std::string, std::string>& parameters);

@@ -103,11 +103,7 @@ Job job_of(const Resource& resource, const Name& name, reader::Value object,
   if (control.backoff != nullptr) job.backoff = control.backoff(object);
   job.max_exec_time =
       core::limit_of_seconds(topology::parse_integer(metadata["labels"][kMaxExecTimeLabel].text()));
-  constexpr std::string_view kParameterPrefix = "provreq.kueue.x-k8s.io/";
-  for (reader::Value each = metadata["annotations"].first(); each; each = each.next()) {
-    if (each.key().starts_with(kParameterPrefix))
-      job.request_parameters.emplace(each.key().substr(kParameterPrefix.size()), each.text());
-  }
+  job.request_parameters = request_parameters_in(metadata);
   if (job.is_kai_group()) job.staleness = signed_duration(spec["stalenessGracePeriod"].text());
   if (job.suspended && job.managed) live::append_json(object, job.text);
   return job;

@@ -13,6 +13,7 @@
 #include "server/kubernetes/ports/api_client.h"
 #include "server/kubernetes/ports/resource.h"
 #include "server/kubernetes/reading/predecessors.h"
+#include "server/kubernetes/reading/request_parameters.h"
 
 namespace tessera::kubernetes {
 
@@ -40,7 +41,7 @@ struct Job {
   std::optional<std::int64_t> staleness = {};
 
   /// These annotations override the parameters of a ProvisioningRequestConfig.
-  std::map<std::string, std::string> request_parameters = {};
+  RequestParameters request_parameters = {};
 
   bool is_kai_group() const { return resource.is("scheduling.run.ai", "PodGroup"); }
 };

@@ -97,6 +97,7 @@ void read_unreleased(Value object, Pod& pod) {
   for (Value each = status["conditions"].first(); each; each = each.next()) {
     if (each["type"].text() == "PodScheduled") pod.condition = each["message"].text();
   }
+  pod.request_parameters = request_parameters_in(object["metadata"]);
   pod.nominated = status["nominatedNodeName"].text();
 }
 

@@ -12,6 +12,7 @@
 #include "server/kubernetes/ports/resource.h"
 #include "server/kubernetes/reading/pod_selector.h"
 #include "server/kubernetes/reading/predecessors.h"
+#include "server/kubernetes/reading/request_parameters.h"
 #include "topology/nodes/amounts.h"
 
 namespace tessera::kubernetes {
@@ -86,6 +87,7 @@ struct Pod {
   std::string refusal;             // why it cannot start
   std::string repelled_by;         // Anti-affinity keeps it away from the pod of this Name::key().
   std::string text;  // This is the whole object, if its constraints depend on other objects.
+  RequestParameters request_parameters;
   bool is_outranked = false;  // Pods that yield to others, but not to it, close a node to it.
   bool has_scale_down_hint = false;  // It has kSafeToEvictAnnotation.
   bool was_outdated = false;         // Another object has changed its constraints before.

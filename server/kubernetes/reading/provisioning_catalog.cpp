@@ -65,6 +65,7 @@ SeenRequest request_in(Value object) {
     request.failure = type + (message.empty() ? "" : ": ");
     request.failure += message;
   }
+  request.parameters = text_map(object["spec"]["parameters"]);
   request.details = text_map(status["provisioningClassDetails"]);
   return request;
 }

@@ -42,7 +42,7 @@ struct SeenRequest {
   bool is_accepted = false, is_terminating = false;
   std::string failure;  // It names the condition that has ended the request.
   std::string message;  // This is the autoscaler's message about an open request.
-  std::map<std::string, std::string> details;
+  std::map<std::string, std::string> parameters, details;
   std::uint64_t seen = 0;  // This is the Mirror::tick() at which it was read.
 };
 using SeenRequests = std::map<std::string, SeenRequest>;  // by name
