@@ -213,7 +213,9 @@ NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int
 
 NextStep stop_step(const StopCondition& gang, const WaitLimits& limits, std::int64_t now,
                    GangProgress& progress) {
-  follow_waits({}, gang.stops, limits, now, progress);
+  // Giving up empty slots must not renew the time in which the first pods may appear.
+  const bool awaits_pods = !gang.stops && !progress.ran && progress.since(Wait::kPods) != 0;
+  follow_waits({.lacks_pods = awaits_pods}, gang.stops, limits, now, progress);
   return first_due(stop_table(gang, limits.bind_timeout), now, progress);
 }
 

@@ -349,6 +349,14 @@ TEST(Deadlines, AStopAndTheOtherWaitsEndEachOther) {
   EXPECT_EQ(progress, GangProgress());
 }
 
+TEST(Deadlines, LosingEmptySlotsDoesNotRenewTheWaitForTheFirstPods) {
+  GangProgress progress;
+  next_step({.lacks_pods = true}, kWaitLimits, kBegin, progress);
+  stop_step({}, kWaitLimits, kBegin + 1, progress);
+  EXPECT_EQ(next_step({.lacks_pods = true}, kWaitLimits, kBegin + 2, progress).due,
+            kBegin + kWaitLimits.bind_timeout);
+}
+
 class RestartTimes : public testing::Test {
  protected:
   NextStep spend(const GangCondition& gang, std::int64_t seconds) {
