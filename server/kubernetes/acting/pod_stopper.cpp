@@ -11,13 +11,15 @@ using core::GangStep;
 using core::Wait;
 using What = core::GangOrder::What;
 
-/// After a refusal, a budget may come to allow some victims of a preemption but not all of them.
-/// The evictions of the others are then cancelled at their deadline.
+/// After a refusal, a budget may come to allow some victims of a preemption but not all of them,
+/// or one may have been spared. The evictions of the others are then cancelled at their deadline.
 bool would_stop_in_vain(const Leadership& shared, const core::WorkloadState& gang,
                         const core::StopCondition& condition) {
   const bool may_be_cancelled =
       condition.stop_is_blocked && !condition.stop_is_requested && !condition.may_delete_pods;
-  return may_be_cancelled && gang.preempted && !shared.can_stop_all_victims(gang);
+  return may_be_cancelled && gang.preempted &&
+         (!shared.can_stop_all_victims(gang) ||
+          shared.follow_other_victims(gang) == VictimStep::kCancel);
 }
 
 /// The scheduler chooses such a victim only if it has not heard of the budget's present state.
