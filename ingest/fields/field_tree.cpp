@@ -38,14 +38,14 @@ std::size_t position_of(const std::vector<FieldTree::Field>& fields, std::string
 
 /// The design of ResourceInterface writes overrides with two slashes, which Kubernetes refuses.
 std::vector<std::string> faults_of_key(std::string_view key) {
-  constexpr std::string_view kPrefix = "kai.scheduler/";
+  constexpr std::string_view kOfKai = "kai.scheduler/";
   const std::size_t slash = key.find("/.root");
-  if (!key.starts_with(kPrefix) || slash == std::string_view::npos || slash < kPrefix.size())
+  if (!key.starts_with(kOfKai) || slash == std::string_view::npos || slash < kOfKai.size())
     return label_key_faults(key);
   return {std::string("a key has only one slash: write ")
-              .append(key.substr(kPrefix.size(), slash - kPrefix.size()))
+              .append(key.substr(kOfKai.size(), slash - kOfKai.size()))
               .append(".")
-              .append(kPrefix)
+              .append(kOfKai)
               .append(key.substr(slash + 2))};
 }
 
