@@ -113,6 +113,12 @@ void read_core_workload(Reading& in) {
   }
 }
 
+std::string_view coscheduling_group_of(const ObjectHeader& pod) {
+  if (pod.kind != "Pod") return {};
+  const std::string_view name = pod.label("scheduling.x-k8s.io/pod-group");
+  return name.empty() ? pod.label("pod-group.scheduling.sigs.k8s.io/name") : name;
+}
+
 void read_coscheduling_group(Reading& in) {
   const Cursor spec = in.root.map("spec");
   if (spec["minResources"]) in.not_honoured.emplace_back("spec.minResources");
@@ -153,9 +159,7 @@ void register_core_pod_group(WorkloadKinds& kinds) {
                    .fields = "@object status spec{minMember minResources scheduleTimeoutSeconds}",
                    .owns = Owns::kMembers,
                    .read = read_coscheduling_group,
-                   .named_by = [](const ObjectHeader& below) {
-                     return below.kind == "Pod" ? below.label("scheduling.x-k8s.io/pod-group") : "";
-                   }});
+                   .named_by = coscheduling_group_of});
 }
 
 }  // namespace tessera::ingest
