@@ -168,15 +168,19 @@ bool is_topology_annotated(const TextMap& annotations) {
 
 void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header,
                                 reader::Value metadata, const std::string& path,
-                                const std::string& template_path, bool has_several_roles) {
+                                const std::string& template_path,
+                                std::span<const reader::Value> templates) {
   const reader::Value annotations = metadata["annotations"];
   for (reader::Value v = annotations.first(); v; v = v.next()) {
     const bool is_of_pods = is_in(v.key(), kTopologyKeys) || v.key() == annotation::kBalance ||
                             v.key() == annotation::kSafeToForce;
-    if (!is_of_pods) continue;
+    const auto repeats_it = [&](reader::Value each) {
+      return static_cast<bool>(each["annotations"][v.key()]);
+    };
+    if (!is_of_pods || std::any_of(templates.begin(), templates.end(), repeats_it)) continue;
     const bool is_required = v.key() == annotation::kRequired;
     const bool means_all_roles =
-        has_several_roles && (is_required || v.key() == annotation::kPreferred);
+        templates.size() > 1 && (is_required || v.key() == annotation::kPreferred);
     const std::string for_all_roles =
         std::string(". For one domain that holds all roles, write kai.scheduler/topology-") +
         (is_required ? "required" : "preferred") +
@@ -191,7 +195,7 @@ void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header
 void warn_unread_topology(FieldReader& context, const ObjectHeader& header, reader::Value metadata,
                           const std::string& path, const std::string& pod_set) {
   for (reader::Value v = metadata["annotations"].first(); v; v = v.next()) {
-    if (!is_in(v.key(), kTopologyKeys)) continue;
+    if (!is_in(v.key(), kTopologyKeys) || v.key() == annotation::kSpreading) continue;
     context.warning(header, v, member(path + ".annotations", v.key()),
                     "has no effect here: of a Workload, " + pod_set + ".topologyRequest is read");
   }

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -67,10 +68,12 @@ inline constexpr std::string_view kSchedulingGate = "tessera.dev/gang";
 bool is_topology_annotated(const TextMap& annotations);
 
 /// Warns of topology annotations that have no effect in `metadata` (at `path`), and says where they
-/// belong: `template_path` ("spec.template.metadata").
+/// belong: `template_path` ("spec.template.metadata"). It passes over those that one of
+/// `templates`, the metadata of the roles, has too.
 void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header,
                                 reader::Value metadata, const std::string& path,
-                                const std::string& template_path, bool has_several_roles = false);
+                                const std::string& template_path,
+                                std::span<const reader::Value> templates);
 
 /// Warns of labels and annotations in `metadata` of a pod template or job template that are read
 /// from the job itself, unless it has them too; and of those of a pod group.

@@ -181,9 +181,12 @@ bool is_flat(const GangShape& shape) {
 
 void warn_annotations_above_pods(Reading& in, const GangShape& shape) {
   if (shape.roles.empty() || !shape.roles.back().spec || in.header->annotations.empty()) return;
+  std::vector<reader::Value> templates;
+  templates.reserve(shape.roles.size());
+  for (const PodRole& role : shape.roles) templates.push_back(role.metadata);
   const auto warn = [&](const Cursor& metadata) {
     warn_misplaced_annotations(in.context, *in.header, metadata.value, metadata.path,
-                               shape.roles.back().metadata_path, shape.roles.size() > 1);
+                               shape.roles.back().metadata_path, templates);
   };
   warn(in.root["metadata"]);
   for (const Cursor& each : in.inner_metadata) warn(each);

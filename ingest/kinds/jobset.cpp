@@ -209,7 +209,7 @@ GangShape jobset_shape(Reading& in, const std::vector<ReplicatedJob>& jobs) {
     role.pods.index = job.size.indexed ? role.kueue.index : std::nullopt;
     note_kai_requests(in, job);
     warn_misplaced_annotations(in.context, *in.header, job.metadata.value, job.metadata.path,
-                               job.pods.metadata.path);
+                               job.pods.metadata.path, {&job.pods.metadata.value, 1});
     warn_misspelt_annotations(in.context, *in.header, job.metadata.value, job.metadata.path);
     warn_keys_of_the_job(in.context, *in.header, job.metadata.value, job.metadata.path);
     for (const Cursor& before : job.at.list("dependsOn")) {
