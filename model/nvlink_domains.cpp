@@ -30,20 +30,27 @@ void apply_domain_levels(solver::Gang& gang, DomainLevels levels) {
   for (solver::GangGroup& group : gang.groups) change(group.topology);
 }
 
-void add_domains(const solver::PodSet& pods, const Admission& held, Symbol level,
-                 const NodeOfHost& node_of, DomainNames& domains) {
+void for_each_domain(const solver::PodSet& pods, const Admission& held, Symbol level,
+                     const NodeOfHost& node_of,
+                     const std::function<void(Symbol, std::int64_t)>& visit) {
   for (const PodSetAssignment& own : held.pod_sets) {
     if (own.name != pods.name) continue;
     const auto at = static_cast<std::size_t>(
         std::find(own.levels.begin(), own.levels.end(), level) - own.levels.begin());
     for (const DomainList::Domain domain : own.domains) {
       if (!own.names_hosts()) {
-        if (at < domain.values.size()) domains.insert(domain.values[at]);
+        if (at < domain.values.size()) visit(domain.values[at], domain.pods);
       } else if (const topology::NodeRecord* node = node_of(domain.values.back())) {
-        if (const auto name = node->labels.find(level)) domains.insert(*name);
+        if (const auto name = node->labels.find(level)) visit(*name, domain.pods);
       }
     }
   }
+}
+
+void add_domains(const solver::PodSet& pods, const Admission& held, Symbol level,
+                 const NodeOfHost& node_of, DomainNames& domains) {
+  for_each_domain(pods, held, level, node_of,
+                  [&](Symbol domain, std::int64_t) { domains.insert(domain); });
 }
 
 void add_claiming_domains(const Workload& workload, const Admission& held, Symbol level,

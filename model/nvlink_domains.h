@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <set>
 
 #include "model/broken_hosts.h"
@@ -23,8 +24,11 @@ bool claims_channel(const solver::PodSet& pods);
 /// preference, makes it a requirement or removes it.
 void apply_domain_levels(solver::Gang& gang, DomainLevels levels);
 
-/// Adds the domains of `level` that the pod set uses. Unknown hosts and hosts without that label
-/// add nothing.
+/// Visits the domains of `level` that the pod set uses, with numbers of pods in the order of their
+/// ranks. It leaves out unknown hosts, and hosts without that label.
+void for_each_domain(const solver::PodSet& pods, const Admission& held, Symbol level,
+                     const NodeOfHost& node_of,
+                     const std::function<void(Symbol, std::int64_t)>& visit);
 void add_domains(const solver::PodSet& pods, const Admission& held, Symbol level,
                  const NodeOfHost& node_of, DomainNames& domains);
 /// Does the same for all pod sets that claim a channel.

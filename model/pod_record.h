@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "model/sibling_rule.h"
 #include "model/workload.h"
 
 namespace tessera::core {
@@ -38,6 +39,7 @@ struct PodRecord {
   bool tas_annotated = false;  // carries one of the five TAS annotations
   bool terminating = false;
   std::shared_ptr<const PodCharge> charge = {};
+  SiblingLabels labels = {};  // It is empty if an admission stands for the pod.
 
   PodName key() const { return {namespace_name, name}; }
   bool uses_quota() const { return charge || !kai_queue.empty(); }

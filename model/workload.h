@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "model/sibling_rule.h"
 #include "model/workload_status.h"
 #include "solver/gang/gang.h"
 #include "topology/text/result.h"
@@ -28,6 +29,12 @@ struct Origin {
 };
 
 inline constexpr std::int64_t kUsualGraceSeconds = 30;
+
+/// Pods of a gang that serve one copy of a model together.
+struct Replica {
+  std::vector<std::string> pod_sets;  // Once the gang is linked, a group has exactly these.
+  std::int64_t slice = 0;  // Unless this is 0, each so many ranks of its one pod set are a replica.
+};
 
 struct Workload {
   std::string namespace_name, name, uid;
@@ -50,6 +57,9 @@ struct Workload {
   /// with the same value should share an NVLink domain.
   std::string claimed_domain;
   std::int64_t claimed_nodes = 0;  // This is the numNodes of that ComputeDomain.
+  std::vector<Replica> replicas;   // Only a gang with a `compute_domain` keeps these.
+  std::vector<SiblingRule> sibling_rules;
+  SiblingLabels labels;
   bool claims_gpus = false;  // Its pods get GPUs through claims. This is set only in a cluster.
   std::vector<Amounts> quota_requests;  // per pod set, one pod, quota side
   /// Per pod set, a number for its containers: equal numbers mean equal containers. Empty: unknown.

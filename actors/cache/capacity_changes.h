@@ -5,6 +5,8 @@
 
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
 
 #include "topology/nodes/node_record.h"
 
@@ -21,6 +23,7 @@ struct CapacityChanges {
   bool quota = false;  // Pods that count by themselves use other quota than before.
   /// Since the updates before these, an admission has left its queue borrowing.
   bool has_new_borrower = false;
+  std::set<std::string> sibling_namespaces;  // A pod that may be a sibling has come or gone there.
 };
 
 }  // namespace tessera::core

@@ -167,6 +167,9 @@ Held ClusterCache::retract(GangId gang) {
 }
 
 void ClusterCache::note_live(const Admitted& admitted) {
+  if (const auto before = state_.live.find(admitted.gang); before != state_.live.end())
+    siblings_.note(before->second, -1);
+  siblings_.note(admitted, 1);
   state_.live.insert_or_assign(admitted.gang, admitted);
   if (!admitted.workload->claimed_domain.empty())
     claiming_.emplace(admitted.workload->claimed_domain, admitted.gang);
@@ -190,6 +193,7 @@ Held ClusterCache::release(GangId gang) {
     if (named != gang_of_->end() && named->second == gang) gang_of_->erase(named);
   }
   if (!claiming_.empty()) claiming_.erase({at->second.workload->claimed_domain, gang});
+  siblings_.note(at->second, -1);
   state_.live.erase(at);
   if (holders_) holders_->forget(gang);
   tell_goes(gang);
@@ -374,10 +378,16 @@ void ClusterCache::forget_other_worlds() {
   changes_.is_incomplete = true;
   room_limits_.clear();
   running_claims_.forget_hosts();
+  forget_domains();
   empty_ = nullptr;
   domain_levels_.clear();
   broken_.reset();
   healthy_ = nullptr;
+}
+
+void ClusterCache::forget_domains() {
+  siblings_.forget();
+  label_domains_.forget_labels();
 }
 
 /// For a node that has kept its leaves.
@@ -390,6 +400,7 @@ void ClusterCache::follow_in_other_worlds(topology::NodeId node,
   };
   if (watcher_ != nullptr) watcher_->changed(follow);
   if (empty_) follow(*empty_);
+  before.labels == now.labels ? label_domains_.forget_tests() : forget_domains();
   domain_levels_.clear();
   if (broken_ && is_healthy(before) != is_healthy(now)) {
     broken_->resize(state_.nodes.size());
@@ -484,6 +495,12 @@ ClusterCache::Followed ClusterCache::delete_node(Symbol name) {
   cluster_->set_deleted(*node, true);
   forget_other_worlds();
   return followed;
+}
+
+void ClusterCache::note_sibling(const PodRecord& pod, int sign) {
+  if (pod.labels.empty()) return;
+  siblings_.note(pod, sign);
+  changes_.sibling_namespaces.insert(pod.namespace_name);
 }
 
 void ClusterCache::index_pod(const PodRecord& pod) {
@@ -610,6 +627,7 @@ ClusterCache::Followed ClusterCache::update_pod(const PodRecord& record) {
   stale_ = stale_ || !follow_claims(record, true);
   index_pod(record);
   if (stale_) return give_up();
+  note_sibling(record, 1);
   if (record.uses_quota()) {
     const Admitted* held = holder(record);
     count_quota(record, held == nullptr || !stands_for(*held->workload, record));
@@ -640,6 +658,7 @@ ClusterCache::Followed ClusterCache::delete_pod(const PodKey& key) {
     if (of_workload->second.empty()) pods_of_.erase(of_workload);
   }
   if (stale_ || !follow_claims(record, false)) return give_up();
+  note_sibling(record, -1);
   if (record.uses_quota()) count_quota(record, false);
   const Followed followed{true, current_->discount_pod(record)};
   if (followed.node) note_use(record, *followed.node, -1);

@@ -25,8 +25,10 @@
 #include "actors/cache/capacity_changes.h"
 #include "actors/cache/cluster_usage.h"
 #include "actors/cache/holders.h"
+#include "actors/cache/label_domains.h"
 #include "actors/cache/room_limits.h"
 #include "actors/cache/running_claims.h"
+#include "actors/cache/siblings.h"
 #include "config/profile.h"
 #include "model/nvlink_domains.h"
 
@@ -105,6 +107,8 @@ class ClusterCache {
   }
   /// Returns those of them that have this Workload::claimed_domain.
   std::vector<const Admitted*> claiming(const std::string& domain) const;
+  Siblings& siblings() { return siblings_; }
+  LabelDomains& label_domains() { return label_domains_; }
   /// The node may have been deleted since the worlds were made.
   std::optional<topology::NodeId> find_host(Symbol host) const;
   /// The result knows no deleted nodes.
@@ -146,6 +150,7 @@ class ClusterCache {
   bool counts_by_domain() const;
   Followed give_up();
   void forget_other_worlds();
+  void forget_domains();
   void follow_in_other_worlds(topology::NodeId node, const topology::NodeRecord& before);
   void tell_goes(GangId gang);
   void add_occupant(const Admitted& admitted);
@@ -155,6 +160,7 @@ class ClusterCache {
   void count_quota(const PodRecord& pod, bool counts, const Amounts& credit = {});
   /// Returns false if the claims cannot follow in place.
   bool follow_claims(const PodRecord& pod, bool runs);
+  void note_sibling(const PodRecord& pod, int sign);
   void index_pod(const PodRecord& pod);
   void note_live(const Admitted& admitted);
   void note_growth(const Admitted& added);
@@ -199,6 +205,8 @@ class ClusterCache {
   };
   std::unordered_map<GangId, PartsByCell> parts_;
   std::set<std::pair<std::string, GangId>> claiming_;
+  Siblings siblings_{state_.live, state_.pods, by_host()};
+  LabelDomains label_domains_;
   std::vector<topology::NodeId> touched_;
   std::span<const Flavor> flavors_;
   std::span<const topology::TopologySpec> topologies_;

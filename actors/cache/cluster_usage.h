@@ -22,6 +22,7 @@
 
 #include "actors/cache/accounting.h"
 #include "actors/cache/claims.h"
+#include "actors/cache/closed_domains.h"
 #include "actors/cache/seating.h"
 #include "actors/cache/slot_credit.h"
 #include "actors/cache/spares.h"
@@ -59,6 +60,11 @@ class ClusterUsage {
   /// Gives the node locks that the gang requests their rows in the capacity. Call it before
   /// counting room for the gang. A what-if has no holdings, so call it before without() too.
   void open_locks(const solver::Gang& gang);
+  /// Pods that request domain_lock() then find no room in these domains. Not for a what-if.
+  void close_domains(const std::shared_ptr<const LabelDomains::ByDomain>& nodes,
+                     const ClosedDomains::Domains& domains) {
+    closed_domains_.set(nodes, domains, capacity_);
+  }
 
   /// These two are for claims that no admission holds.
   void add_claims(const Claims::List& claims) { claims_.add(claims, capacity_); }
@@ -158,6 +164,7 @@ class ClusterUsage {
   Ledger ledger_;
   Claims claims_;
   Spares spares_;
+  ClosedDomains closed_domains_;
   std::unordered_map<GangId, Held> held_;
   /// Where the parts of each growth begin in what its gang holds, by gang that grew.
   struct Mark {

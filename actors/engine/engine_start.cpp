@@ -15,7 +15,7 @@ Decision judged(PlannerState& planner, Judge& judge, const Workload& given) {
   if (!entry.stands || entry.reason != Reason::kNone) return unplanned(entry);
   const QuotaRule rule =
       planner.options().ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable;
-  const AsPlanned workload(given, *entry.queue, planner.context());
+  const AsPlanned workload = AsPlanned::without_siblings(given, *entry.queue, planner.context());
   Attempt attempt =
       planner.planner().evaluate(*workload, *entry.queue, planner.worlds().current(), rule);
   Decision decision;

@@ -148,8 +148,9 @@ class OfflineScheduler::State {
   Reason never_reason(const Workload& workload) {
     const Directory::Entry entry = definitions_->directory.enter(workload);
     if (!entry.stands || entry.reason != Reason::kNone) return Reason::kNone;
-    return judge_.never_reason(*AsPlanned(workload, *entry.queue, engine_.planner().context()),
-                               *entry.queue);
+    return judge_.never_reason(
+        *AsPlanned::without_siblings(workload, *entry.queue, engine_.planner().context()),
+        *entry.queue);
   }
 
   bool follow(const InventoryChanges& changes) {
@@ -194,6 +195,7 @@ class OfflineScheduler::State {
     Evidence evidence = decision.preemption ? Evidence() : explain_refusal(decision, depth);
     if (decision.reason == Reason::kQueueMissing)
       evidence.local_queues = local_queues_of(inventory_->workloads[decision.workload]);
+    if (depth != Depth::kReason) evidence.siblings = census_of(decision);
     if (depth != Depth::kRemedies) return evidence;
     if (decision.preemption || decision.outcome == Outcome::kPlaced) {
       evidence.domain_levels = domain_levels(decision);
@@ -246,8 +248,11 @@ class OfflineScheduler::State {
         queue == queues.end() || decision.grows_from) {
       return {};
     }
-    const AsPlanned planned(inventory_->workloads[decision.workload], queue->second,
-                            engine_.planner().context());
+    const Workload& given = inventory_->workloads[decision.workload];
+    const PlanContext context = engine_.planner().context();
+    const AsPlanned planned = decision.outcome == Outcome::kWaits
+                                  ? AsPlanned(given, queue->second, context)
+                                  : AsPlanned::without_siblings(given, queue->second, context);
     engine_.planner().worlds().current().open_locks(planned->gang);
     RemedyProblem problem;
     problem.planned = &*planned;
@@ -372,6 +377,15 @@ class OfflineScheduler::State {
     const Admission held =
         admission_of(decision, workload, context.worlds->cluster(), definitions_->flavors);
     return AsPlanned(workload, queue->second, context, held, AsPlanned::For::kReplacement).levels();
+  }
+
+  std::vector<SiblingCensus> census_of(const Decision& decision) {
+    const auto& queues = definitions_->directory.queues();
+    const auto queue = queues.find(decision.cluster_queue);
+    if (decision.outcome != Outcome::kWaits || queue == queues.end()) return {};
+    const PlanContext context = engine_.planner().context();
+    return AllowedDomains(context, inventory_->workloads[decision.workload], queue->second)
+        .census();
   }
 
   Waiting waiting_of(std::size_t position) const {

@@ -189,8 +189,9 @@ void Report::judge(const PlanQueue& queue, const RefusedWorkload& refused, Decis
   const auto [known, is_new] = judged_.try_emplace(refused.gang, decision);
   Decision& verdict = known->second;
   if (is_new) {
-    judge_->judge(*AsPlanned(*refused.workload, queue, engine_->planner().context()), queue,
-                  refused.attempt, verdict);
+    judge_->judge(
+        *AsPlanned::without_siblings(*refused.workload, queue, engine_->planner().context()), queue,
+        refused.attempt, verdict);
     if (refused.reason == Reason::kPatience) verdict.reason = refused.reason;
   }
   verdict.workload = decision.workload;

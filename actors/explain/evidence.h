@@ -16,6 +16,7 @@
 #include "model/gang_id.h"
 #include "model/inventory.h"
 #include "model/nvlink_domains.h"
+#include "model/sibling_census.h"
 #include "model/use_ledger.h"
 #include "model/workload.h"
 #include "solver/trees/tree_reasons.h"
@@ -220,7 +221,8 @@ struct Evidence {
   /// The rule that the gang's ComputeDomain sets. It is absent if the gang was not evaluated, and
   /// below kRemedies also if it preempts or is placed.
   std::optional<DomainLevels> domain_levels;
-  std::int64_t looked_at = 0;  // leaves in the tree now
+  std::vector<SiblingCensus> siblings;  // A waiting gang has one for each of its rules.
+  std::int64_t looked_at = 0;           // leaves in the tree now
   std::vector<NodeCause> without_room, left_out;
   /// Hosts that take no pods though they may have room (topology/closed_cells.h).
   std::vector<NodeCause> closed;

@@ -260,6 +260,8 @@ Plan PlannerState::plan(const PlanRequest& request) {
   PlanContext limited = context();
   limited.most_placed = request.most_placed;
   limited.new_admissions = &new_admissions_;
+  planned_ = {};
+  limited.planned = &planned_;
   if (options_.skips_searches) limited.shared_searches = &shared_searches_;
   return request.round > 0 ? plan_round(limited, request.cycle, request.round, request.windows)
                            : plan_in_sequence(limited, request.cycle, request.windows, request.most,

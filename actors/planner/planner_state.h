@@ -169,6 +169,7 @@ class PlannerState {
   std::set<topology::NodeId> touched_;  // nodes that changed in this step
   NewAdmissions new_admissions_;
   SharedSearches shared_searches_;
+  PreemptionState planned_;  // PlanContext describes this.
   Provisional provisional_ = Provisional::kOutdated;
   std::optional<UseTracker> use_;
   bool awaits_budget_ = false;  // A refused gang may start when a budget changes.

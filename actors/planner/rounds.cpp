@@ -6,11 +6,14 @@
 
 #include "actors/planner/evaluation/as_planned.h"
 #include "actors/planner/evaluation/sharing.h"
+#include "actors/planner/evaluation/sibling_placing.h"
 #include "actors/planner/policies/fair_order.h"
 #include "actors/planner/policies/growth.h"
 #include "actors/planner/policies/nomination.h"
 #include "actors/planner/policies/promised.h"
 #include "actors/planner/policies/use_order.h"
+#include "actors/queues/shape.h"
+#include "model/siblings.h"
 
 namespace tessera::core {
 namespace {
@@ -76,10 +79,29 @@ class Round {
     const std::int64_t start = context_->clock();
     AsPlanned workload(*head.workload, queue, *context_);
     if (preemptor_.may_preempt(queue)) preemptor_.search_for(head.gang, builder_.placed_gangs());
-    Nomination nomination = nominator_.nominate(*workload, queue, books(), head.record);
+    Nomination nomination = nominator_.nominate(*preferring(*head.workload, *workload, queue),
+                                                queue, books(), head.record);
     const std::int64_t spent = context_->clock() - start;
     entries.push_back(
         {window, std::move(workload), &queue, std::move(nomination), spent, head.order().since});
+  }
+
+  /// Adds the limits of the gang's preferred rules, as far as it fits with them.
+  AsPlanned preferring(const Workload& given, const Workload& planned,
+                       const PlanQueue& queue) const {
+    if (given.sibling_rules.empty()) return {planned, {}};
+    const AllowedDomains allowed(*context_, given, queue);
+    Confinement chosen;
+    place_among_siblings(*context_, planned, queue, allowed, &chosen);
+    return {planned, chosen};
+  }
+
+  /// An earlier entry of the round may be a sibling.
+  bool has_other_domains(const Entry& entry) const {
+    const Workload& given = *(*windows_)[entry.window].items.front().workload;
+    return has_required_rule(given) &&
+           shape_of(*AsPlanned(given, *entry.queue, *context_), *entry.queue) !=
+               shape_of(*entry.workload, *entry.queue);
   }
 
   GangId gang_of(const Entry& entry) const { return (*windows_)[entry.window].items.front().gang; }
@@ -114,6 +136,7 @@ class Round {
   void decide(Entry& entry) {
     Nomination& nomination = entry.nomination;
     const config::Profile& profile = context_->options->profile;
+    if (has_other_domains(entry)) return refuse(entry, true);
     const bool deferred = overlaps(entry) && profile.recompute_on_overlap;
     if (deferred) {
       const Preemptor::Gone gone(preemptor_, *entry.workload, preemptor_.claimed());
@@ -250,6 +273,10 @@ class Round {
       refused.detail = std::move(fault);
     } else {
       refused.attempt = std::move(entry.nomination.attempt);
+      const Workload& given = *(*windows_)[entry.window].items.front().workload;
+      if (has_required_rule(given))
+        blame_siblings(*context_, *AsPlanned::without_siblings(given, *entry.queue, *context_),
+                       *entry.queue, AllowedDomains(*context_, given, *entry.queue), refused);
     }
     builder_.refuse(entry.window, 0, std::move(refused), std::move(outcome));
   }

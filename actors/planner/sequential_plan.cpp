@@ -7,7 +7,7 @@
 
 #include "actors/fair_use/use_tracker.h"
 #include "actors/planner/evaluation/as_planned.h"
-#include "actors/planner/evaluation/shared_domain.h"
+#include "actors/planner/evaluation/sibling_placing.h"
 #include "actors/planner/plan_heads.h"
 #include "actors/planner/policies/backfill.h"
 #include "actors/planner/policies/growth.h"
@@ -256,31 +256,40 @@ class SequentialPlan {
     return preemptor_.may_preempt(queue) || may_displace(item, queue);
   }
 
+  /// A gang that has its turn.
+  struct Applicant {
+    const WindowItem& item;
+    const Workload& workload;  // It has the levels of AsPlanned, but no limits of its siblings.
+    const AllowedDomains& allowed;
+  };
+
+  Attempt place_now(const Applicant& gang, const PlanQueue& queue) const {
+    return place_among_siblings(*context_, gang.workload, queue, gang.allowed);
+  }
+
   /// Before a gang preempts, it may take the free nodes that open slots of a lower priority hold.
-  Attempt place(const WindowItem& item, const Workload& workload, const PlanQueue& queue,
+  Attempt place(const Applicant& gang, const PlanQueue& queue,
                 std::optional<YieldedNodes>& yielded) {
-    Attempt attempt = context_->planner->evaluate(workload, queue, books(), context_->rule());
-    if (!attempt.placed && may_evict(item, queue) && !preemptor_.is_forbidden(workload)) {
-      yielded.emplace(*context_, workload.priority);
-      if (!yielded->empty())
-        attempt = context_->planner->evaluate(workload, queue, books(), context_->rule());
+    Attempt attempt = place_now(gang, queue);
+    if (!attempt.placed && may_evict(gang.item, queue) && !preemptor_.is_forbidden(gang.workload)) {
+      yielded.emplace(*context_, gang.workload.priority);
+      if (!yielded->empty()) attempt = place_now(gang, queue);
     }
-    if (attempt.placed) share_nvlink_domain(*context_, workload, queue, *windows_, attempt);
     return attempt;
   }
 
   /// A gang in repair orders nodes only if it can get no existing ones, even once its pods exist.
   /// Returns the queue that it uses instead of its own.
-  std::optional<PlanQueue> nodes_for_repair(const WindowItem& item, const Workload& workload,
-                                            const PlanQueue& queue) {
+  std::optional<PlanQueue> nodes_for_repair(const Applicant& gang, const PlanQueue& queue) {
     std::optional<PlanQueue> existing =
-        item.in_repair ? with_existing_nodes(queue, context_->definitions->flavors) : std::nullopt;
+        gang.item.in_repair ? with_existing_nodes(queue, context_->definitions->flavors)
+                            : std::nullopt;
     if (!existing) return std::nullopt;
-    Workload with_pods = workload;
+    Workload with_pods = gang.workload;
     with_pods.status.spares_others = false;
+    const Applicant later{gang.item, with_pods, gang.allowed};
     const bool can_get_nodes =
-        context_->planner->evaluate(with_pods, *existing, books(), context_->rule()).placed ||
-        victims_by_any_right(item, with_pods, *existing).has_value();
+        place_now(later, *existing).placed || victims_by_any_right(later, *existing).has_value();
     return can_get_nodes ? existing : std::nullopt;
   }
 
@@ -288,14 +297,18 @@ class SequentialPlan {
     Standing& standing = standing_[window];
     const WindowItem& item = (*windows_)[window].items[at];
     const std::int64_t start = context_->clock();
-    const AsPlanned planned(*item.workload, *standing.queue, *context_);
-    const std::optional<PlanQueue> existing = nodes_for_repair(item, *planned, *standing.queue);
+    const AsPlanned planned =
+        AsPlanned::without_siblings(*item.workload, *standing.queue, *context_);
+    AllowedDomains allowed(*context_, *item.workload, *standing.queue);
+    allowed.leave_room_for_siblings(*windows_);
+    const Applicant gang{item, *planned, allowed};
+    const std::optional<PlanQueue> existing = nodes_for_repair(gang, *standing.queue);
     const PlanQueue& queue = existing ? *existing : *standing.queue;
     std::optional<YieldedNodes> yielded;
-    Attempt attempt = place(item, *planned, queue, yielded);
+    Attempt attempt = place(gang, queue, yielded);
     ends_ = attempt.placed && only_refuses_;
     if (ends_) return false;
-    if (attempt.placed && is_held_back(window, at, *planned, attempt)) return false;
+    if (attempt.placed && is_held_back(window, at, gang, attempt)) return false;
     const std::int64_t nanoseconds = context_->clock() - start;
     RefusedWorkload told;
     if (attempt.placed)
@@ -306,7 +319,7 @@ class SequentialPlan {
     }
     const bool preempts = !attempt.placed && !attempt.invalid() && may_evict(item, queue);
     std::shared_ptr<const Patience> patience;
-    if (preempts) told.preemption = preempt(item, *planned, queue, patience);
+    if (preempts) told.preemption = preempt(gang, queue, patience);
     if (preempts && !told.preemption && !patience)
       told.detail = preemptor_.obstacle(*planned, queue);
     // The obstacle may be a gang of this plan, which the next one can withdraw.
@@ -328,6 +341,7 @@ class SequentialPlan {
     refused.hope.patience = patience;
     if (patience) told.reason = Reason::kPatience;
     if (!attempt.placed) told.attempt = std::move(attempt);
+    blame_siblings(*context_, *planned, queue, allowed, told);
     told.nanoseconds = context_->clock() - start;
     if (told.preemption && told.preemption->is_held) {
       // The gang starts in the withdrawn room before anyone else searches for victims.
@@ -355,20 +369,19 @@ class SequentialPlan {
 
   /// Refuses the gang if it fits only on reserved hosts. Otherwise the attempt is one that it may
   /// take.
-  bool is_held_back(std::size_t window, std::size_t at, const Workload& planned, Attempt& attempt) {
+  bool is_held_back(std::size_t window, std::size_t at, const Applicant& applicant,
+                    Attempt& attempt) {
     if (backfill_ == nullptr || backfill_->reservations().empty()) return false;
     const WindowItem& item = (*windows_)[window].items[at];
     const Backfill::Borrower gang = backfill_->borrower(item.order(), INT64_MAX);
-    const Reservation* reservation = backfill_->keep_off(gang, attempt, [&] {
-      return context_->planner->evaluate(planned, *standing_[window].queue, books(),
-                                         context_->rule());
-    });
+    const Reservation* reservation = backfill_->keep_off(
+        gang, attempt, [&] { return place_now(applicant, *standing_[window].queue); });
     if (reservation == nullptr) return false;
     TurnOutcome outcome;
     outcome.turn = Turn::kReserved;
     outcome.evaluated = item.gang;
     outcome.longest_limit = backfill_->longest_limit(gang);
-    retry_when_in_time(planned.limit, outcome.longest_limit);
+    retry_when_in_time(item.workload->limit, outcome.longest_limit);
     RefusedWorkload told;
     told.reason = Reason::kReserved;
     told.detail = reservation->holder.item.workload->origin.display();
@@ -413,10 +426,15 @@ class SequentialPlan {
     return found;
   }
 
-  std::optional<Preemption> victims_by_any_right(const WindowItem& item, const Workload& workload,
-                                                 const PlanQueue& queue) {
+  std::optional<Preemption> victims_by_any_right(const Applicant& gang, const PlanQueue& queue) {
+    const WindowItem& item = gang.item;
     preemptor_.search_for(item.gang);
-    const auto search = [&] { return find_victims(item, workload, queue); };
+    const auto search = [&]() -> std::optional<Preemption> {
+      for (const Confinement& limits : gang.allowed.choices()) {
+        if (auto found = find_victims(item, *AsPlanned(gang.workload, limits), queue)) return found;
+      }
+      return std::nullopt;
+    };
     std::optional<Preemption> found = search();
     if (!found && may_displace(item, queue))
       found = preemptor_.displacing(context_->options->profile.protected_gpus, search);
@@ -425,15 +443,15 @@ class SequentialPlan {
 
   /// A gang is not evicted by the plan that admits it, so that plan ends first. If the gang has
   /// victims but still waits for room, this sets `patience`.
-  std::shared_ptr<const Preemption> preempt(const WindowItem& item, const Workload& workload,
-                                            const PlanQueue& queue,
+  std::shared_ptr<const Preemption> preempt(const Applicant& gang, const PlanQueue& queue,
                                             std::shared_ptr<const Patience>& patience) {
-    std::optional<Preemption> found = victims_by_any_right(item, workload, queue);
+    std::optional<Preemption> found = victims_by_any_right(gang, queue);
     if (!found) return nullptr;
     ends_ = only_refuses_ || builder_.must_end_before(queue, found->victims);
-    patience = open_patience(*context_, item, *found);
-    return ends_ || patience ? nullptr
-                             : preemptor_.commit(item.gang, workload, queue, *std::move(found));
+    patience = open_patience(*context_, gang.item, *found);
+    return ends_ || patience
+               ? nullptr
+               : preemptor_.commit(gang.item.gang, gang.workload, queue, *std::move(found));
   }
 
   ClusterUsage& books() { return context_->worlds->current(); }

@@ -6,6 +6,7 @@
 #include "actors/planner/evaluation/as_planned.h"
 #include "actors/planner/policies/backfill.h"
 #include "actors/planner/policies/preemptor.h"
+#include "model/siblings.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::core {
@@ -86,7 +87,7 @@ class Wakeups {
   bool helps(const Sleeper& sleeper) {
     const Workload& workload = *sleeper.workload;
     const PlanQueue& queue = *context_.definitions->queues[sleeper.id.queue];
-    if (may_get_other_reason(workload)) return true;
+    if (may_get_other_reason(workload) || may_get_other_domains(workload)) return true;
     if (changes_.quota && sleeper.hope.lacked_quota) return true;
     // Such a gang may become the holder of a reservation although it cannot start yet.
     const bool may_reserve = context_.options->profile.backfill && !sleeper.hope.reserves;
@@ -122,6 +123,12 @@ class Wakeups {
       }
     }
     return false;
+  }
+
+  bool may_get_other_domains(const Workload& workload) const {
+    return has_required_rule(workload) &&
+           (new_records_ > 0 || changes_.is_incomplete ||
+            changes_.sibling_namespaces.contains(workload.namespace_name));
   }
 
   bool has_new_record(const solver::FlavorView& view) const {

@@ -14,6 +14,8 @@
 //   count for every gang.
 // - Every change counts for a preemptor in a KAI Queue, since the shares follow the size of the
 //   cluster.
+// - A gang with a required rule about its siblings is woken by each change of a node, and by the
+//   pods of its namespace that no admission stands for.
 // - A preemptor that was refused during a reservation or another preemption has a provisional
 //   refusal. It is woken if that is outdated, if a node's health changes, or if the change may move
 //   a reservation.

@@ -3,6 +3,8 @@
 
 #include <cstring>
 
+#include "model/siblings.h"
+
 namespace tessera::core {
 namespace {
 
@@ -93,6 +95,13 @@ std::string shape_of(const Workload& workload, const PlanQueue& queue) {
   if (workload.status.spares_others) shape += 's';
   if (workload.longest_patience() != INT64_MAX) append(shape, workload.longest_patience());
   if (workload.preemption_delay > 0) append(shape, workload.created);
+  if (has_required_rule(workload)) append(shape, workload.namespace_name);
+  for (const SiblingRule& rule : workload.sibling_rules) {
+    if (rule.is_required)
+      append(shape, rule_key(rule));  // A preferred rule never causes a refusal.
+  }
+  for (const Replica& each : workload.replicas)
+    append(shape, each.slice + (std::ssize(each.pod_sets) << 32));
   return shape;
 }
 

@@ -332,8 +332,6 @@ TopologyReading AnnotationReader::read(std::optional<std::int64_t> default_slice
   read_balance(context_, header_, annotations_, path_, reading_.invalid, reading_.request);
   read_group();
   check_offset();
-  if (find(annotation::kSpreading))
-    reading_.not_honoured.emplace_back("spreading over topology domains");
   return std::move(reading_);
 }
 

@@ -54,7 +54,8 @@ struct PodRole {
   std::int64_t grace_seconds = core::kUsualGraceSeconds;
   reader::Value metadata, spec;  // of the template, if any; void once its text is gone (Keep)
   std::string metadata_path;
-  std::string label;  // value of GangShape::role_label on its pods
+  std::string label;   // value of GangShape::role_label on its pods
+  std::string labels;  // These are the packed_labels() of its template or its first pod.
   Needs needs = Needs::kNoIndex;
   bool given = false;              // there is no template: its pods are those of the input
   bool counted = false;            // its leaves have counts all the same
@@ -80,6 +81,8 @@ struct GroupDraft {
   solver::GroupMaxDomains max_domains;
   std::optional<std::int64_t> segment;  // its number, if it is one
   std::int64_t segment_size = 0;        // of the segments below it
+  std::string replica;  // The leaves with the same value, here or above them, are a core::Replica.
+  std::int64_t replica_size = 0;  // Unless this is 0, each so many pods of the leaf are one.
   bool topology_of_pod_sets =
       false;                  // `topology` repeats what Kueue's annotations of its roles say
   bool prefers_near = false;  // the finest level above the host is preferred
@@ -190,6 +193,9 @@ struct GangDraft {
   bool keeps_surplus = false;  // This is Workload::keeps_surplus.
   std::vector<Error> invalid;
   std::vector<std::string> not_honoured;
+  std::vector<core::SiblingRule> sibling_rules;  // Their levels may still be aliases.
+  bool has_random_name = false;    // A gang with another name continues it when it restarts.
+  bool is_ending = false;          // It has such a name, and has lost its leader.
   std::string held_by, base_gang;  // as of core::Workload
   std::int64_t limit = 0;          // the same, by the spec of its object
   JobProgress progress;

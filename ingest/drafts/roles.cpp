@@ -8,8 +8,10 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/field_text.h"
+#include "ingest/objects/gang_labels.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/pod_template.h"
+#include "model/packed_labels.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest {
@@ -34,7 +36,7 @@ PodRole& take_role(Reading& in, GangShape& shape, PodSetReading read) {
   }
   const auto balance = std::exchange(role.pods.topology.balance, {});
   if (role.pods.topology.explicit_request() || !read.invalid.empty()) {
-    in.not_honoured.emplace_back("topology annotations of Kueue under KAI's rules");
+    in.not_honoured.emplace_back(kKueueLevelsPhrase);
   }
   role.pods.topology = {};
   role.pods.topology.balance = balance;
@@ -121,6 +123,7 @@ PodRole& add_role(Reading& in, GangShape& shape, const std::string& name, std::i
   role.pods.name = lower_case(name);
   if (!shape.role_label.empty()) role.label = name;
   role.metadata = metadata;
+  role.labels = core::packed_labels(metadata["labels"]);
   role.spec = parts.spec.value;
   role.metadata_path = parts.metadata.path;
   role.kueue.offset = annotations[annotation::kIndexOffset].text();
@@ -141,6 +144,7 @@ PodRole& add_role_like(Reading& in, GangShape& shape, const std::string& name,
   role.pods.pods = {pod.header.name};
   role.priority_class = pod.priority_class;
   role.metadata_path = "metadata";
+  role.labels = packed_labels(pod.header.labels);
   role.kueue.index = {std::string(kPodGroupIndexLabel), "", 0, 0};
   role.kueue.layer_list = pod.header.annotations.contains(annotation::kSliceConstraints);
   return role;

@@ -14,6 +14,8 @@
 
 namespace tessera::ingest {
 
+inline constexpr const char* kKueueLevelsPhrase = "topology annotations of Kueue under KAI's rules";
+
 /// Where a kind keeps the two halves of a pod template.
 struct TemplateParts {
   Cursor metadata, spec;

@@ -12,12 +12,61 @@
 #include "ingest/groups/group_levels.h"
 #include "ingest/groups/kai_terms.h"
 #include "ingest/kinds/registry.h"
+#include "ingest/objects/gang_labels.h"
 #include "ingest/objects/job_parts.h"
+#include "model/packed_labels.h"
 
 namespace tessera::ingest {
 namespace {
 
-void append_pod_set(solver::PodSet pods, const PodRole& role, core::Workload& workload) {
+/// Adds the label by which the controller tells the role, or the index of its first pod.
+topology::AskedText labels_of(const GangShape& shape, const PodRole& role,
+                              const solver::PodSet& pods) {
+  std::string labels = role.labels;
+  const std::optional<solver::IndexRule>& index = role.pods.index;
+  if (!role.label.empty() && (!index || index->label != shape.role_label))
+    core::add_label(shape.role_label, role.label, labels);
+  if (index && !pods.unit.empty())
+    core::add_label(index->label, std::to_string(index->offset), labels);
+  return topology::AskedText(labels);
+}
+
+/// `replica` is that of the groups above.
+void find_replicas(const GangShape& shape, const GroupDraft& group, std::string_view replica,
+                   std::map<std::string_view, std::size_t>& known, core::Workload& workload) {
+  if (!group.replica.empty()) replica = group.replica;
+  for (const GroupDraft& child : group.children)
+    find_replicas(shape, child, replica, known, workload);
+  if (!group.is_leaf() || (replica.empty() && group.replica_size == 0)) return;
+  const std::string& role = shape.roles[group.role].pods.name;
+  const std::string name = !workload.gang.is_tree() ? dns_label(role)
+                           : group.name.empty()     ? role
+                                                    : group.name;
+  const std::size_t at = replica.empty()
+                             ? workload.replicas.size()
+                             : known.try_emplace(replica, workload.replicas.size()).first->second;
+  if (at == workload.replicas.size()) workload.replicas.push_back({{}, group.replica_size});
+  workload.replicas[at].pod_sets.push_back(name);
+}
+
+void take_sibling_rules(const ReadContext& context, const GangDraft& gang,
+                        core::Workload& workload) {
+  for (core::SiblingRule rule : gang.sibling_rules) {
+    const topology::TopologySpec* own = own_topology(context.inventory, workload);
+    const std::optional<int> level =
+        own == nullptr ? std::nullopt : own->find_level(rule.level.view());
+    if (level) rule.level = own->levels[static_cast<std::size_t>(*level)].label;
+    if (own != nullptr && !own->host_level()) {
+      add_not_honoured(workload, "the topologyConstraint of its set across gangs");
+    } else {
+      workload.sibling_rules.push_back(std::move(rule));
+    }
+  }
+}
+
+void append_pod_set(solver::PodSet pods, const GangShape& shape, const PodRole& role,
+                    core::Workload& workload) {
+  add_role_labels(pods.name, labels_of(shape, role, pods), workload);
   note_grace(role.grace_seconds, workload);
   workload.templates.push_back(role.resources);
   workload.quota_requests.push_back(pods.request);
@@ -32,7 +81,7 @@ void add_flat_pod_sets(const GangShape& shape, core::Workload& workload) {
     // In a group the offset follows from the counts.
     if (pods.index && !pods.unit.empty())
       pods.index->offset = parse_go_int32(role.kueue.offset).value_or(0);
-    append_pod_set(std::move(pods), role, workload);
+    append_pod_set(std::move(pods), shape, role, workload);
   }
 }
 
@@ -124,7 +173,7 @@ class TreeWriter {
     }
     if (!pods.filter.preferred.empty())
       add_not_honoured(out_.workload, "preferred node affinity in a gang tree");
-    append_pod_set(std::move(pods), role, out_.workload);
+    append_pod_set(std::move(pods), *gang_.shape, role, out_.workload);
     ++group.pods_end;
   }
 
@@ -232,6 +281,10 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang,
     TreeWriter(context, gang, out).write();
     gang.invalid = workload.invalid;
   }
+  std::map<std::string_view, std::size_t> replicas;
+  find_replicas(shape, shape.root, {}, replicas, workload);
+  take_sibling_rules(context, gang, workload);
+  if (gang.subject->kind == "Pod") workload.labels.of_job = job_labels(*gang.subject);
   out.settled = out.settled || gang.progress.running || gang.progress.finished;
   return out;
 }

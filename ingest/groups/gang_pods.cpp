@@ -11,6 +11,7 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/field_text.h"
+#include "ingest/objects/gang_labels.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/not_honoured.h"
 #include "topology/nodes/integer.h"
@@ -96,6 +97,7 @@ class LeafFiller {
       made.name = names_.name(leaf_, pod_sets.size() - first_);
       made.request = single.request;
       made.filter = single.filter;
+      add_role_labels(made.name, topology::AskedText(packed_labels(pod.header.labels)), workload_);
       pod_sets.push_back(std::move(made));
       workload_.templates.push_back(own.resources);
       workload_.quota_requests.push_back(single.request);
@@ -106,19 +108,23 @@ class LeafFiller {
   }
 
  private:
-  bool is_required_by_groups(const solver::TopologyRequest& topology) const {
-    if (!topology.required || !topology.layers.empty()) return false;
+  bool is_asked_by_groups(const solver::TopologyRequest& topology) const {
+    if ((!topology.required && !topology.preferred) || !topology.layers.empty()) return false;
     const std::vector<solver::GangGroup>& groups = workload_.gang.groups;
     std::uint32_t at = number_;
-    while (at != 0 && groups[at].topology.required != topology.required) at = groups[at].parent;
-    return groups[at].topology.required == topology.required;
+    const auto has_level = [&](const solver::GroupTopology& own) {
+      return topology.required ? own.required == topology.required
+                               : own.preferred == topology.preferred;
+    };
+    while (at != 0 && !has_level(groups[at].topology)) at = groups[at].parent;
+    return has_level(groups[at].topology);
   }
 
   void tell_not_honoured(const PodSpecReading& own, const solver::TopologyRequest& topology) {
     for (const std::string& phrase : own.not_honoured) {
       if (!is_said_by_group(phrase)) add_not_honoured(workload_, phrase);
     }
-    if (topology.explicit_request() && !is_required_by_groups(topology)) {
+    if (topology.explicit_request() && !is_asked_by_groups(topology)) {
       add_not_honoured(workload_, "topology annotations of Kueue on pods of a PodGroup");
     }
   }

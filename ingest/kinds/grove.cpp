@@ -8,7 +8,10 @@
 #include <set>
 
 #include "ingest/drafts/shapes.h"
+#include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
+#include "ingest/objects/pod_request.h"
+#include "model/siblings.h"
 
 namespace tessera::ingest {
 namespace {
@@ -29,6 +32,39 @@ void set_base_gang(GangDraft& gang, const core::Origin& base) {
   const bool begun = std::any_of(gang.members.begin(), gang.members.end(),
                                  [](const auto& each) { return !each.pod->record.node.empty(); });
   if (!begun || base.display() == gang.origin.display()) gang.base_gang = base.display();
+}
+
+/// Returns the GPUs of one replica of the set with this template.
+std::int64_t gpus_of_set(const Reading& in, reader::Value set) {
+  std::map<std::string_view, std::int64_t> copies;
+  for (reader::Value group = set["podCliqueScalingGroups"].first(); group; group = group.next()) {
+    for (reader::Value name = group["cliqueNames"].first(); name; name = name.next())
+      copies[name.text()] = group["replicas"].integer().value_or(1);
+  }
+  std::int64_t gpus = 0;
+  FieldReader unused;
+  for (reader::Value clique = set["cliques"].first(); clique; clique = clique.next()) {
+    const reader::Value spec = clique["spec"];
+    const std::int64_t pods =
+        topology::saturating_mul(spec["replicas"].integer().value_or(1),
+                                 copies.try_emplace(clique["name"].text(), 1).first->second);
+    const std::int64_t each =
+        effective_request(unused, *in.header, spec["podSpec"], "").get(topology::gpu_resource());
+    gpus = topology::saturating_add(gpus, topology::saturating_mul(pods, each));
+  }
+  return gpus;
+}
+
+/// Keeps a gang in the domain of its base gang. The base gang looks for room for `gpus`.
+void join_base_gang(GangDraft& gang, const core::Origin& base, topology::Symbol level,
+                    std::int64_t gpus) {
+  const bool is_base = base.display() == gang.origin.display();
+  core::SiblingRule& rule = gang.sibling_rules.emplace_back(
+      core::SiblingRule{core::SiblingRule::Kind::kTogether,
+                        !is_base,
+                        level,
+                        {core::label_is(core::kGangKey, base.display())}});
+  rule.expected_gpus = is_base ? gpus : 0;
 }
 
 // ---- PodGang
@@ -61,6 +97,33 @@ PodRole& add_clique_role(Reading& in, const JobObject& clique, GangShape& shape)
                   {in.at({}, {}), spec.map("podSpec")});
 }
 
+/// Grove labels the cliques and pods of a scaling group with their replica.
+std::string scaled_replica_of(const ObjectHeader& member) {
+  const std::string group(member.label("grove.io/podcliquescalinggroup"));
+  return group.empty()
+             ? group
+             : group + "/" +
+                   std::string(member.label("grove.io/podcliquescalinggroup-replica-index"));
+}
+
+/// The base PodGang has the constraint of the whole set.
+void follow_base_pod_gang(const Reading& in, const core::Origin& base, GangDraft& gang) {
+  const OwnerForest& owners = in.input.owners;
+  const OwnerForest::Node node =
+      owners.find(in.header->group, "PodGang", in.header->namespace_name, base.name);
+  if (node == OwnerForest::kNone) return;
+  const reader::Value level =
+      owners.job(node)->root()["spec"]["topologyConstraint"]["packConstraint"]["required"];
+  if (!is_label_key(level.text())) return;
+  const OwnerForest::Node set = owners.trees().parent(node);
+  const reader::Value written =
+      set == OwnerForest::kNone ? reader::Value() : owners.job(set)->root()["spec"]["template"];
+  if (node == in.node && written["podCliqueScalingGroups"].size() == 0) return;
+  if (const auto label =
+          in.context.asked_name(*in.header, {}, "spec.topologyConstraint", level.text()))
+    join_base_gang(gang, base, *label, node == in.node ? gpus_of_set(in, written) : 0);
+}
+
 void add_pod_group(Reading& in, const Cursor& group, bool from_clique, GangShape& shape) {
   PodRole& role = from_clique ? add_clique_role(in, *clique_of(in, group), shape)
                               : add_given_role(shape, group.text("name"));
@@ -79,6 +142,7 @@ void add_pod_group(Reading& in, const Cursor& group, bool from_clique, GangShape
   leaf.min_pods = least.number(1).value_or(1);
   if (from_clique) leaf.min_pods = std::min(leaf.min_pods, leaf.count);
   leaf.topology = pack_constraint(in, group);
+  if (from_clique) leaf.replica = scaled_replica_of(clique_of(in, group)->header);
 }
 
 void read_pod_gang(Reading& in) {
@@ -104,6 +168,11 @@ void read_pod_gang(Reading& in) {
     add_pod_group(in, group, from_cliques, shape);
   }
   std::vector<GroupDraft>& top = shape.root.children;
+  const std::map<std::string, PodList> pods = in.pods_by(kCliqueLabel);
+  for (GroupDraft& leaf : top) {
+    if (const auto own = pods.find(leaf.name); own != pods.end() && leaf.replica.empty())
+      leaf.replica = scaled_replica_of(own->second[0]->header);
+  }
   for (const Cursor& config : spec.list("topologyConstraintGroupConfigs")) {
     GroupDraft group;
     group.name = config.text("name");
@@ -135,6 +204,7 @@ void read_pod_gang(Reading& in) {
   core::Origin base = gang.origin;
   if (!in.header->label(kBaseGangLabel).empty()) base.name = in.header->label(kBaseGangLabel);
   set_base_gang(gang, base);
+  follow_base_pod_gang(in, base, gang);
   // The label of an owner comes before the field, its own label after it.
   const bool of_owner = in.header->label("priorityClassName") !=
                         in.input.owners.header(in.node).label("priorityClassName");
@@ -316,6 +386,7 @@ class CliqueSetReader {
                            GangShape& shape) {
     GroupDraft replica;
     replica.name = prefix + "-" + group.name + "-" + std::to_string(j);
+    replica.replica = replica.name;
     replica.topology = group.levels;
     for (const std::size_t c : group.cliques)
       replica.children.push_back(clique_leaf(c, replica.name, shape));
@@ -366,15 +437,20 @@ class CliqueSetReader {
         GangDraft& gang = add_gang(std::move(scaled),
                                    index + "-" + group.name + "-" + std::to_string(j - group.least),
                                    mnnvl_groups);
-        if (levels_ && in_.gangs.size() > first + 1) {
+        const bool follows_base = has_base && levels_ && levels_->asked.required;
+        if (levels_ && !follows_base && in_.gangs.size() > first + 1) {
           gang.not_honoured.push_back(set_["topologyConstraint"].path +
                                       " across gangs (this one may get another domain)");
         }
       }
     }
     if (!has_base || in_.gangs.size() == first + 1) return;
-    for (std::size_t g = first; g < in_.gangs.size(); ++g)
+    const std::optional<topology::Symbol> level = levels_ ? levels_->asked.required : std::nullopt;
+    const std::int64_t gpus = level ? gpus_of_set(in_, set_.value) : 0;
+    for (std::size_t g = first; g < in_.gangs.size(); ++g) {
       set_base_gang(in_.gangs[g], in_.gangs[first].origin);
+      if (level) join_base_gang(in_.gangs[g], in_.gangs[first].origin, *level, gpus);
+    }
   }
 
   Reading& in_;

@@ -87,6 +87,7 @@ void add_ray_workers(Reading& in, const Cursor& group, bool autoscaling, GangSha
   if (replicas == 0) return;
   GroupDraft& leaf = add_leaf(shape);
   leaf.name = name;
+  if (hosts > 1) leaf.replica_size = hosts;
   if (autoscaling) leaf.min_pods = least * hosts;
   leaf.topology = kai_constraint(in, parts.metadata);
   role.has_own_levels = true;

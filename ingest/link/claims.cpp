@@ -7,6 +7,7 @@
 
 #include "ingest/devices/device_index.h"
 #include "ingest/link/quota_request.h"
+#include "ingest/link/sibling_rules.h"
 #include "ingest/link/together.h"
 #include "ingest/objects/device_objects.h"
 #include "ingest/objects/job_parts.h"
@@ -274,6 +275,7 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
   if (has_required && has_preferred && !draws_others)
     std::erase(workload.not_honoured, kAffinityPhrase);
   if (!domains.empty()) std::erase(workload.not_honoured, kGroupClaimsPhrase);
+  add_sibling_rules(context, workload);
   if (profile.compute_domain_placement && domains.size() == 1 && !claimed.empty())
     workload.claimed_domain = workload.namespace_name + "/" + claimed;
 }
@@ -313,8 +315,7 @@ void note_shared_affinity(const ReadContext& context, std::vector<core::Workload
   }
   for (const auto& [peers, all] : users) {
     for (core::Workload* each : all) {
-      if (each != nullptr && all.size() > 1)
-        add_not_honoured(*each, std::string(kAffinityPhrase) + " to the pods of other gangs");
+      if (each != nullptr && all.size() > 1) add_not_honoured(*each, kPeersPhrase);
     }
   }
 }

@@ -21,6 +21,7 @@
 #include "ingest/link/unplaced_pods.h"
 #include "ingest/link/unsized.h"
 #include "ingest/link/workload_index.h"
+#include "ingest/objects/gang_labels.h"
 #include "ingest/objects/job_parts.h"
 #include "model/delegation.h"
 #include "topology/text/wording.h"
@@ -41,6 +42,14 @@ struct Linked {
   bool released = false;    // a pod of it has a node, and does not terminate
   bool left_alone = false;  // it is suspended, and not for Tessera to resume
   bool prepaid = false;     // A Workload of Kueue holds its quota.
+
+  /// A held gang of a server has a quota reservation, but shows no admission.
+  bool has_domains() const {
+    const std::optional<core::Admission>& held = workload.status.admission;
+    if (!held) return workload.status.quota_reserved;
+    return std::any_of(held->pod_sets.begin(), held->pod_sets.end(),
+                       [](const auto& each) { return !each.domains.empty(); });
+  }
 
   /// Such a Workload stands for no pod that Tessera schedules. Those pods form a gang of their own.
   bool is_of_running_kueue() const {
@@ -96,6 +105,8 @@ void take_marks(const GangDraft& gang, Linked& linked) {
   const std::string_view scheduled = gang.header->annotation(annotation::kScheduled);
   linked.marks.active = linked.marks.active || gang.progress.active;
   linked.marks.suspended = gang.progress.suspended;
+  linked.marks.has_random_name = gang.has_random_name;
+  linked.marks.is_ending = gang.is_ending;
   linked.marks.managed = linked.marks.managed || is_managed(gang);
   // A gang of a KAI Queue gets a default class instead, as it does in KAI.
   linked.marks.lacks_priority_class = gang.kueue.lacks_class && !linked.workload.queue_is_kai;
@@ -254,6 +265,7 @@ void Linker::join(Linked& into, PodGroups::Gang gang) {
   if (status.admission || status.quota_reserved || status.finished) return;
   workload.gang = std::move(gang.workload.gang);
   workload.templates = std::move(gang.workload.templates);
+  workload.labels = std::move(gang.workload.labels);
   workload.settled = gang.workload.settled;  // these pods have not had their defaults yet
   workload.resources_fault = std::move(gang.workload.resources_fault);
   workload.quota_requests = std::move(gang.workload.quota_requests);
@@ -406,6 +418,10 @@ void Linker::add_pod(std::size_t at) {
   if (!owner || !linked_[*owner].workload.gang.has_exclusive_group())
     read_exclusive_label(pod.header, pod.record);
   pod.record.kai_queue = topology::AskedText(kai_queue);
+  const bool has_stand_in = pod.managed || (owner && linked_[*owner].has_domains());
+  if (!has_stand_in)
+    pod.record.labels =
+        labels_of_bound_pod(pod.header, owner ? &linked_[*owner].workload : nullptr);
   bound_.push_back(keep_ == Keep::kNothing ? std::move(pod.record) : pod.record);
 }
 

@@ -27,6 +27,7 @@ struct JobMarks {
   /// If this is set, the workload uses only the nodes of that node pool of KAI. An empty name
   /// stands for the nodes without a pool.
   std::optional<std::string> node_pool = {};
+  bool has_random_name = false, is_ending = false;  // GangDraft describes these.
 };
 
 /// What the pod of a seat asks for, before its claims are counted.

@@ -124,8 +124,8 @@ void settle_seats(ReadContext& context, const config::Settings& settings, Linked
 }  // namespace
 
 std::vector<std::string> ignored_in_cluster(const core::Workload& workload) {
-  static constexpr std::array kHandled = {kAffinityPhrase, kAntiAffinityPhrase, kSpreadPhrase,
-                                          kGatePhrase,     kPodGroupPhrase,     kLeafLabelPhrase};
+  static constexpr std::array kHandled = {kAffinityPhrase, kAntiAffinityPhrase, kGatePhrase,
+                                          kPodGroupPhrase, kLeafLabelPhrase};
   std::vector<std::string> phrases = workload.not_honoured;
   const std::string_view missing = missing_claim(workload);
   std::erase_if(phrases, [&](const std::string& phrase) {

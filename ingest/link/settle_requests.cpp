@@ -130,6 +130,7 @@ void settle_requests(const ReadContext& context, const config::Settings& setting
   for (core::Workload& workload : workloads) {
     settling.settle(workload);
     count_needs(context, settings, workload);
+    if (workload.compute_domain.empty()) workload.replicas.clear();
     name_uncounted_gpus(workload);
   }
   if (!settings.profile_for().pod_constraints) return;
@@ -149,6 +150,7 @@ void settle_requests(const ReadContext& context, Grouping& grouping) {
       const PodNeeds& needs = context.pod_resources[role.resources].needs;
       if (needs.other_affinity) gang.not_honoured.emplace_back(kAffinityPhrase);
       if (needs.other_anti_affinity) gang.not_honoured.emplace_back(kAntiAffinityPhrase);
+      if (needs.other_spread) gang.not_honoured.emplace_back(kSpreadPhrase);
       if (changes) role.pods.request = settling.request(namespace_name, role.resources);
       if (role.kueue.resources)
         role.kueue.request = settling.request(namespace_name, *role.kueue.resources);

@@ -8,6 +8,7 @@
 #include "ingest/groups/group_levels.h"
 #include "ingest/objects/job_parts.h"
 #include "model/delegation.h"
+#include "model/groups_by_pod_sets.h"
 #include "topology/derive.h"
 
 namespace tessera::ingest {
@@ -141,6 +142,31 @@ std::string require_level(const core::Inventory& inventory, const topology::Topo
   return {};
 }
 
+/// Leaves the pods that claim a channel in each replica, and gives them a group.
+void group_replicas(const PodSetsByName& domains, core::Workload& workload) {
+  constexpr int kMostNewGroups = 256;  // Each of them costs a pass over the tree.
+  const auto lacks_claim = [&](const std::string& name) {
+    return std::none_of(domains.begin(), domains.end(),
+                        [&](const auto& each) { return each.second.contains(name); });
+  };
+  for (core::Replica& each : workload.replicas) std::erase_if(each.pod_sets, lacks_claim);
+  std::erase_if(workload.replicas, [](const core::Replica& each) { return each.pod_sets.empty(); });
+  if (workload.replicas.empty()) return;
+  const core::GroupsByPodSets before(workload.gang);
+  int new_groups = 0;
+  for (const core::Replica& each : workload.replicas) {
+    const auto found = before.find(each.pod_sets);
+    if (each.slice > 0 || (found && found->group) || ++new_groups > kMostNewGroups) continue;
+    group_of_pod_sets({each.pod_sets.begin(), each.pod_sets.end()}, workload);
+  }
+  const core::GroupsByPodSets after(workload.gang);
+  for (const core::Replica& each : workload.replicas) {
+    const auto found = after.find(each.pod_sets);
+    if (!found || (each.slice == 0 && !found->group))
+      add_not_honoured(workload, "one NVLink domain for each replica");
+  }
+}
+
 }  // namespace
 
 bool require_levels(const ReadContext& context, const PodSetsByName& labels,
@@ -176,6 +202,7 @@ void prefer_nvlink_domains(const core::Inventory& inventory, const PodSetsByName
     return level && known && known < own.find_level(level->view());
   };
   if (!std::all_of(asked.begin(), asked.end(), is_wider)) return;
+  if (level && asked.empty()) group_replicas(domains, workload);
   for (const auto* each : widest_first(domains)) {
     std::optional<topology::Symbol>* preferred =
         level && asked.empty()

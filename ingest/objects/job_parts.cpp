@@ -8,6 +8,7 @@
 #include "ingest/annotations/preemption_hints.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_errors.h"
+#include "ingest/objects/gang_labels.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::ingest {
@@ -61,6 +62,7 @@ core::Workload start_workload(const ObjectHeader& header) {
   workload.created = header.created;
   workload.made = header.created;
   workload.where = header.where;
+  workload.labels.of_job = job_labels(header);
   workload.elastic = is_elastic(header);
   workload.limit = limit_by_label(header);
   read_preemption_hints(header, workload);

@@ -10,7 +10,7 @@
 namespace tessera::ingest {
 
 std::string with_cause(const std::string& phrase) {
-  if (phrase == kClaimsPhrase || phrase == kPortsPhrase)
+  if (phrase == kClaimsPhrase || phrase == kPortsPhrase || phrase == kSpreadingPhrase)
     return phrase + " (the profile has podConstraints: false)";
   if (phrase == kOverheadPhrase) return phrase + " (the RuntimeClass is not in the input)";
   if (phrase.starts_with(kPodGroupPhrase) && phrase.ends_with("(annotation pod-group-name)"))
@@ -31,7 +31,8 @@ bool is_said_by_group(const std::string& phrase) {
 
 bool depends_on_profile(const std::string& phrase) {
   return phrase == kClaimsPhrase || phrase == kPortsPhrase || phrase == kAffinityPhrase ||
-         phrase == kAntiAffinityPhrase || phrase == kGroupClaimsPhrase;
+         phrase == kAntiAffinityPhrase || phrase == kSpreadPhrase || phrase == kSpreadingPhrase ||
+         phrase == kGroupClaimsPhrase;
 }
 
 }  // namespace tessera::ingest

@@ -7,6 +7,8 @@
 
 #include "ingest/fields/field_text.h"
 #include "ingest/objects/node_features.h"
+#include "ingest/objects/sibling_terms.h"
+#include "model/siblings.h"
 #include "topology/nodes/locks.h"
 #include "topology/nodes/node_record.h"
 #include "topology/text/wording.h"
@@ -16,15 +18,7 @@ namespace {
 
 using reader::Value;
 
-/// Labels that controllers add to the pods of a template. They hold the name of the job or the
-/// role.
-constexpr std::string_view kLabelsOfJobName[] = {"job-name",
-                                                 "batch.kubernetes.io/job-name",
-                                                 "jobset.sigs.k8s.io/jobset-name",
-                                                 "leaderworkerset.sigs.k8s.io/name",
-                                                 "training.kubeflow.org/job-name",
-                                                 "ray.io/cluster",
-                                                 "volcano.sh/job-name"};
+/// Controllers put the name of the role into these labels.
 constexpr std::string_view kLabelsOfRole[] = {
     "jobset.sigs.k8s.io/replicatedjob-name", "training.kubeflow.org/replica-type",
     "training.kubeflow.org/job-role", "ray.io/group", "volcano.sh/task-spec"};
@@ -40,6 +34,8 @@ class NeedsReader {
     for (const char* list : {"containers", "initContainers"}) read_ports(list);
     read_terms("podAffinity", false);
     read_terms("podAntiAffinity", true);
+    read_spread_constraints(context_, header_, pod_, own_labels(), needs_);
+    read_spreading_annotation(context_, header_, pod_, needs_);
     return std::move(needs_);
   }
 
@@ -48,6 +44,11 @@ class NeedsReader {
   void read_ports(const std::string& list);
   void read_terms(const std::string& key, bool repels);
   bool take_term(Value term, const std::string& path, bool repels);
+  bool avoid_siblings(Value term, const std::string& path);
+  void join_siblings();
+  OwnLabel own_labels() const {
+    return [this](std::string_view key) { return own_label(key); };
+  }
   std::optional<std::string> own_selector(Value term) const;
   std::optional<std::string> own_label(std::string_view key) const;
 
@@ -56,6 +57,9 @@ class NeedsReader {
   const WrittenPod& pod_;
   PodNeeds needs_;
   bool has_own_peers_ = false;
+  /// kube-scheduler counts a pod for a term of affinity only if it matches all terms. This is
+  /// absent if a SiblingRule cannot say that.
+  std::optional<PodSelector> joint_selector_ = PodSelector();
 };
 
 void NeedsReader::read_claims() {
@@ -125,15 +129,42 @@ void NeedsReader::read_terms(const std::string& key, bool repels) {
   for (Value term = list.first(); term; term = term.next())
     other = !take_term(term, item(path + "." + kHardTerms, number++), repels) || other;
   (repels ? needs_.other_anti_affinity : needs_.other_affinity) = other;
+  if (!repels) join_siblings();
 }
 
-/// False if the term is about other pods, or is an anti-affinity by more than a node.
+void NeedsReader::join_siblings() {
+  if (!joint_selector_ || has_own_peers_) return;
+  needs_.peers.clear();
+  for (const topology::Symbol level : needs_.together)
+    needs_.sibling_rules.push_back(
+        {core::SiblingRule::Kind::kTogether, true, level, *joint_selector_});
+}
+
+/// A template lacks the index by which a term may select the first of its pods.
+bool NeedsReader::avoid_siblings(Value term, const std::string& path) {
+  const std::optional<PodSelector> selector = sibling_selector(header_, term, own_labels());
+  if (!selector) return false;
+  const auto tests_index = [](const auto& each) { return each.key.view().ends_with("-index"); };
+  const bool may_select_itself =
+      own_selector(term) ||
+      (header_.kind != "Pod" && std::any_of(selector->begin(), selector->end(), tests_index));
+  const Value key = term["topologyKey"];
+  const auto level = may_select_itself
+                         ? context_.asked_name(header_, key, path + ".topologyKey", key.text())
+                         : std::nullopt;
+  if (level)
+    needs_.sibling_rules.push_back({core::SiblingRule::Kind::kApart, true, *level, *selector});
+  return level.has_value();
+}
+
+/// Returns false if the term is only about other pods.
 bool NeedsReader::take_term(Value term, const std::string& path, bool repels) {
   const std::string_view label = term["topologyKey"].text();
   const std::optional<std::string> selector = own_selector(term);
+  if (repels && !label.empty() && label != topology::hostname_label().view())
+    return avoid_siblings(term, path);
   if (!selector || label.empty()) return false;
   if (repels) {
-    if (label != topology::hostname_label().view()) return false;
     needs_.repels = true;
     needs_.locks.set(topology::anti_affinity_lock(*selector), 1);
     return true;
@@ -146,6 +177,10 @@ bool NeedsReader::take_term(Value term, const std::string& path, bool repels) {
     has_own_peers_ = has_own_peers_ || (header_.kind != "Pod" && !own_label(key.text()));
   if (needs_.peers.find(*selector) == std::string::npos) needs_.peers += *selector;
   if (has_own_peers_) needs_.peers.clear();
+  const std::optional<PodSelector> peers = sibling_selector(header_, term, own_labels());
+  if (!peers) joint_selector_.reset();
+  if (peers && joint_selector_)
+    joint_selector_->insert(joint_selector_->end(), peers->begin(), peers->end());
   return level.has_value();
 }
 
@@ -195,11 +230,9 @@ std::optional<std::string> NeedsReader::own_selector(Value term) const {
 std::optional<std::string> NeedsReader::own_label(std::string_view key) const {
   if (const Value written = pod_.metadata["labels"][key]) return std::string(written.text());
   if (header_.kind == "Pod") return std::nullopt;
-  const auto among = [key](const auto& keys) {
-    return std::find(std::begin(keys), std::end(keys), key) != std::end(keys);
-  };
-  if (among(kLabelsOfRole)) return lower_case(pod_.role);
-  if (!among(kLabelsOfJobName)) return std::nullopt;
+  if (std::count(std::begin(kLabelsOfRole), std::end(kLabelsOfRole), key) > 0)
+    return lower_case(pod_.role);
+  if (!core::is_job_name_label(key)) return std::nullopt;
   return header_.kind == "Workload" && !header_.owners.empty() ? header_.owners[0].name
                                                                : header_.name;
 }
@@ -215,6 +248,9 @@ std::string PodNeeds::key() const {
   for (const topology::Symbol label : together) text.append(label.view()) += ',';
   for (const topology::Symbol label : near) text.append(label.view()) += '?';
   for (const topology::Symbol label : features) text.append(label.view()) += '!';
+  for (const core::SiblingRule& rule : sibling_rules) text += core::rule_key(rule);
+  if (spreading_fault) text += spreading_fault->text();
+  if (other_spread) text += '~';
   return text + (other_affinity ? '+' : '-') + (other_anti_affinity ? '+' : '-');
 }
 

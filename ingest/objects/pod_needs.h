@@ -6,11 +6,13 @@
 // that a claim names may come later in the input.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "ingest/fields/field_reader.h"
+#include "model/sibling_rule.h"
 
 namespace tessera::ingest {
 
@@ -20,7 +22,21 @@ inline constexpr const char *kClaimsPhrase = "resource claims", *kPortsPhrase = 
                             *kGroupClaimsPhrase = "resource claims of a PodGroup",
                             *kAntiAffinityPhrase = "pod anti-affinity",
                             *kSpreadPhrase = "topology spread constraints",
+                            *kSpreadingPhrase = "spreading over topology domains",
                             *kLeafLabelPhrase = "label kai.scheduler/subgroup-name";
+inline constexpr const char* kPeersPhrase = "pod affinity to the pods of other gangs";
+/// In a cluster, a gang with such a required term cannot start.
+inline constexpr const char
+    *kSpreadRefusal =
+        "spec.topologySpreadConstraints: DoNotSchedule must select exactly one pod of each gang, "
+        "such "
+        "as its leader, or be over kubernetes.io/hostname and select the pod itself. To spread the "
+        "pods of one gang, use the annotations "
+        "kueue.x-k8s.io/podset-slice-required-topology and kueue.x-k8s.io/podset-slice-size",
+    *kAntiAffinityRefusal =
+        "spec.affinity.podAntiAffinity: the pods of a gang can avoid each other only by "
+        "kubernetes.io/hostname. To keep gangs apart, give the term to one pod of each, and select "
+        "only those pods";
 /// A name follows each of these.
 inline constexpr const char *kGatePhrase = "scheduling gate ", *kPodGroupPhrase = "pod group ";
 
@@ -35,15 +51,24 @@ struct PodNeeds {
   std::string compute_domain;              // whose channel a controller will add to the claims
   topology::Amounts locks;                 // of host ports and of anti-affinity by hostname
   std::vector<topology::Symbol> together;  // node labels of required affinity
-  std::string peers;  // This stands for the selectors of those terms, if other gangs can have them.
+  std::string peers;  // It stands for those of their selectors that reach other namespaces.
   std::vector<topology::Symbol> near;        // node labels of preferred affinity
   std::vector<topology::Symbol> features;    // The node must have these labels (node_features.h).
   bool binds_ports = false, repels = false;  // where the locks come from
-  bool other_affinity = false, other_anti_affinity = false;  // terms that are none of these
+  std::vector<core::SiblingRule> sibling_rules;  // A selector of shares may still be empty.
+  std::optional<Error> spreading_fault;          // Kueue's annotation has a wrong value.
+  // The pod has terms or constraints that are none of these.
+  bool other_affinity = false, other_anti_affinity = false, other_spread = false;
+
+  bool has_rule(core::SiblingRule::Kind kind) const {
+    return std::any_of(sibling_rules.begin(), sibling_rules.end(),
+                       [kind](const auto& each) { return each.kind == kind; });
+  }
 
   bool empty() const {
     return claims.empty() && compute_domain.empty() && locks.empty() && together.empty() &&
-           near.empty() && features.empty() && !other_affinity && !other_anti_affinity;
+           near.empty() && features.empty() && sibling_rules.empty() && !spreading_fault &&
+           !other_affinity && !other_anti_affinity && !other_spread;
   }
 
   /// Equal for equal needs. Empty if there are none.

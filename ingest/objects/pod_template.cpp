@@ -19,7 +19,10 @@ constexpr std::string_view kKueuePrefix = "kueue.x-k8s.io/";
 std::vector<std::string> not_honoured(reader::Value spec, const PodNeeds& needs) {
   std::vector<std::string> phrases;
   if (needs.other_affinity || !needs.together.empty()) phrases.emplace_back(kAffinityPhrase);
-  if (needs.other_anti_affinity || needs.repels) phrases.emplace_back(kAntiAffinityPhrase);
+  if (needs.other_anti_affinity || needs.repels || needs.has_rule(core::SiblingRule::Kind::kApart))
+    phrases.emplace_back(kAntiAffinityPhrase);
+  if (needs.spreading_fault || needs.has_rule(core::SiblingRule::Kind::kShare))
+    phrases.emplace_back(kSpreadingPhrase);
   if (spec["topologySpreadConstraints"].size() > 0) {
     phrases.emplace_back(kSpreadPhrase);
   }

@@ -9,11 +9,13 @@
 #include "ingest/annotations/preemption_hints.h"
 #include "ingest/annotations/topology_annotations.h"
 #include "ingest/fields/field_errors.h"
+#include "ingest/objects/gang_labels.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/rules/workload_rules.h"
 #include "ingest/workloads/workload_admission.h"
 #include "ingest/workloads/workload_status.h"
 #include "model/delegation.h"
+#include "model/packed_labels.h"
 
 namespace tessera::ingest {
 namespace {
@@ -210,6 +212,9 @@ void WorkloadReader::read_pod_set(reader::Value value, const std::string& path) 
   }
   read_balance(context_, header_, pod_template["metadata"]["annotations"],
                template_path + ".metadata.annotations", pods.invalid, pods.pod_set.topology);
+  add_role_labels(name,
+                  topology::AskedText(core::packed_labels(pod_template["metadata"]["labels"])),
+                  workload_);
   add_pod_set(workload_, std::move(pods));
 }
 
@@ -257,6 +262,7 @@ void WorkloadReader::read_spec(reader::Value spec) {
   workload_.priority = context_.integer(header_, spec, "priority", "spec", INT32_MIN, INT32_MAX)
                            .value_or(kNoPriority);
   workload_.active = context_.boolean(header_, spec, "active", "spec").value_or(true);
+  workload_.labels.of_job = job_labels(header_);
   workload_.job_uid = header_.label("kueue.x-k8s.io/job-uid");
   const std::string_view terms = root_["metadata"]["labels"]["kai.scheduler/preemptibility"].text();
   if (terms == "preemptible" || terms == "non-preemptible")

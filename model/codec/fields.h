@@ -76,7 +76,7 @@ constexpr bool has_members(std::index_sequence<I...>) {
   return requires { T{(static_cast<void>(I), AnyMember{})...}; };
 }
 
-constexpr std::size_t kMostMembers = 48;
+constexpr std::size_t kMostMembers = 52;
 
 template <class T, std::size_t N = kMostMembers>
 constexpr std::size_t member_count() {

@@ -104,13 +104,23 @@ inline constexpr auto kFields<PodCharge> = fields<PodCharge>(field("clusterQueue
                                                              field("quota", &PodCharge::quota));
 
 template <>
+inline constexpr auto kFields<SiblingLabels::Role> = fields<SiblingLabels::Role>(
+    field("labels", &SiblingLabels::Role::labels), field("podSet", &SiblingLabels::Role::pod_set));
+
+template <>
+inline constexpr auto kFields<SiblingLabels> = fields<SiblingLabels>(
+    field("job", &SiblingLabels::of_job), field("pods", &SiblingLabels::of_pods),
+    field("roles", &SiblingLabels::roles));
+
+template <>
 inline constexpr auto kFields<PodRecord> = fields<PodRecord>(
     field("charge", &PodRecord::charge),
     field("exclusiveInAllNamespaces", &PodRecord::exclusive_in_all_namespaces),
     field("exclusiveLabel", &PodRecord::exclusive_label), field("kaiQueue", &PodRecord::kai_queue),
-    field("name", &PodRecord::name), field("namespace", &PodRecord::namespace_name),
-    field("node", &PodRecord::node), field("owner", &PodRecord::owner),
-    field("request", &PodRecord::request), field("tasAnnotated", &PodRecord::tas_annotated),
-    field("terminating", &PodRecord::terminating), field("workload", &PodRecord::workload));
+    field("labels", &PodRecord::labels), field("name", &PodRecord::name),
+    field("namespace", &PodRecord::namespace_name), field("node", &PodRecord::node),
+    field("owner", &PodRecord::owner), field("request", &PodRecord::request),
+    field("tasAnnotated", &PodRecord::tas_annotated), field("terminating", &PodRecord::terminating),
+    field("workload", &PodRecord::workload));
 
 }  // namespace tessera::core

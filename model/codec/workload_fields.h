@@ -197,6 +197,25 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("unreadySince", &WorkloadStatus::unready_since, INT64_MIN));
 
 template <>
+inline constexpr std::array<std::string_view, 4> kNames<SiblingRule::Kind> = {"Share", "Skew",
+                                                                              "Apart", "Together"};
+static_assert(kNames<SiblingRule::Kind>.size() == values_up_to(SiblingRule::Kind::kTogether));
+
+template <>
+inline constexpr auto kFields<SiblingRule> = fields<SiblingRule>(
+    field("expectedGpus", &SiblingRule::expected_gpus),
+    field("honorsAffinity", &SiblingRule::honors_affinity, true),
+    field("honorsTaints", &SiblingRule::honors_taints), field("kind", &SiblingRule::kind),
+    field("level", &SiblingRule::level), field("maxSkew", &SiblingRule::max_skew),
+    field("minDomains", &SiblingRule::min_domains), field("podSets", &SiblingRule::pod_sets),
+    field("required", &SiblingRule::is_required, true), field("selector", &SiblingRule::selector),
+    field("share", &SiblingRule::share));
+
+template <>
+inline constexpr auto kFields<Replica> = fields<Replica>(field("podSets", &Replica::pod_sets),
+                                                         field("slice", &Replica::slice));
+
+template <>
 inline constexpr auto kFields<Workload> = fields<Workload>(
     field("active", &Workload::active, true),
     field("admissionGatedBy", &Workload::admission_gated_by),
@@ -212,7 +231,8 @@ inline constexpr auto kFields<Workload> = fields<Workload>(
     field("invalid", &Workload::invalid), field("isDelegated", &Workload::is_delegated),
     field("isService", &Workload::is_service), field("jobUid", &Workload::job_uid),
     left_out(&Workload::jobs), field("keepsSurplus", &Workload::keeps_surplus),
-    field("limit", &Workload::limit), field("made", &Workload::made, INT64_MIN),
+    field("labels", &Workload::labels), field("limit", &Workload::limit),
+    field("made", &Workload::made, INT64_MIN),
     field("maxPatience", &Workload::max_patience, INT64_MAX), field("name", &Workload::name),
     field("namespace", &Workload::namespace_name),
     field("neverPreempts", &Workload::never_preempts),
@@ -223,8 +243,9 @@ inline constexpr auto kFields<Workload> = fields<Workload>(
     field("preemptionDelay", &Workload::preemption_delay), field("priority", &Workload::priority),
     field("priorityClass", &Workload::priority_class), field("queue", &Workload::queue),
     field("queueIsKai", &Workload::queue_is_kai), field("quotaRequests", &Workload::quota_requests),
-    field("replaces", &Workload::replaces), field("resourcesFault", &Workload::resources_fault),
-    field("run", &Workload::run), field("settled", &Workload::settled),
+    field("replaces", &Workload::replaces), field("replicas", &Workload::replicas),
+    field("resourcesFault", &Workload::resources_fault), field("run", &Workload::run),
+    field("settled", &Workload::settled), field("siblingRules", &Workload::sibling_rules),
     field("status", &Workload::status), field("templates", &Workload::templates),
     field("uid", &Workload::uid), field("where", &Workload::where));
 

@@ -123,6 +123,17 @@ Json tree_json(const core::TreeEvidence& tree) {
   return out;
 }
 
+Json census_json(const core::SiblingCensus& census, std::size_t most) {
+  Json domains = Json::array();
+  for (const auto& [name, siblings, is_allowed] :
+       std::span(census.domains).first(std::min(most, census.domains.size())))
+    domains.push_back({{"domain", name}, {"siblings", siblings}, {"allowed", is_allowed}});
+  return {{"rule", census.rule},
+          {"required", census.is_required},
+          {"domains", std::move(domains)},
+          {"domainCount", census.domains.size()}};
+}
+
 struct MostListed {
   std::size_t blockers, nodes;
 };
@@ -154,6 +165,8 @@ void add_evidence(const ClusterView& cluster, const Decision& decision, const Ev
   out["withoutRoom"] = causes_json(evidence.without_room, most.nodes);
   out["leftOut"] = causes_json(evidence.left_out, most.nodes);
   if (!evidence.closed.empty()) out["closed"] = causes_json(evidence.closed, most.nodes);
+  for (const core::SiblingCensus& each : evidence.siblings)
+    out["siblings"].push_back(census_json(each, most.nodes));
   out["remedies"] = remedies_json(evidence);
   if (evidence.preempts_in_vain) out["preemptionWouldHelp"] = false;
   if (!evidence.preemption_limit.empty()) out["preemptionLimit"] = evidence.preemption_limit;

@@ -159,6 +159,7 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
     case Reason::kSpread:
     case Reason::kMinMembers:
     case Reason::kBudget:
+      if (decision.rejections.empty() && !decision.detail.empty()) return decision.detail;
       return failed_placement_text(cluster, decision, evidence, form) +
              (decision.detail.empty() ? "" : "; " + decision.detail);
     case Reason::kTaint:

@@ -183,12 +183,30 @@ std::string group_text(const solver::Gang& gang, std::uint32_t group) {
 }
 
 /// Returns the rest of a sentence whose subject is the ComputeDomain.
-const char* domain_rule(const Evidence& evidence) {
+const char* domain_rule(const core::Workload& workload, const Evidence& evidence) {
   if (!evidence.domain_levels) return " requires one NVLink domain if the gang fits an empty one";
   if (evidence.domain_levels == core::DomainLevels::kRequired) return " requires one NVLink domain";
+  if (evidence.domain_levels == core::DomainLevels::kPreferred && !workload.replicas.empty())
+    return " requires one NVLink domain for each replica that fits one, and prefers few for the "
+           "gang";
   if (evidence.domain_levels == core::DomainLevels::kPreferred)
     return " prefers few NVLink domains, because the gang takes more than one";
   return " sets no level, because the gang does not fit the nodes that have an NVLink domain";
+}
+
+std::string sibling_lines(const core::SiblingCensus& census) {
+  constexpr std::size_t kMostDomains = 32;
+  std::vector<std::string> parts;
+  for (const core::SiblingCensus::Domain& each : census.domains) {
+    if (parts.size() < kMostDomains)
+      parts.push_back(std::to_string(each.siblings) + " in " + each.name +
+                      (each.is_allowed ? "" : " (not allowed)"));
+  }
+  if (census.domains.size() > kMostDomains)
+    parts.push_back("others in " + std::to_string(census.domains.size() - kMostDomains) +
+                    " more domains");
+  return labelled("rule", census.rule + (census.is_required ? " (required)" : " (preferred)")) +
+         labelled("siblings", parts.empty() ? "none" : joined(parts));
 }
 
 std::string host_lines(const solver::FlavorView* view, const Evidence& evidence,
@@ -344,7 +362,9 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
   const bool fits_nowhere =
       decision.outcome == Outcome::kNever && evidence.domain_levels == core::DomainLevels::kNone;
   if (!workload.compute_domain.empty() && !fits_nowhere)
-    out += labelled("", "ComputeDomain " + workload.compute_domain + domain_rule(evidence));
+    out +=
+        labelled("", "ComputeDomain " + workload.compute_domain + domain_rule(workload, evidence));
+  for (const core::SiblingCensus& each : evidence.siblings) out += sibling_lines(each);
   for (const std::string& phrase : workload.not_honoured)
     out += labelled("ignored", ingest::with_cause(phrase));
   if (decision.outcome == Outcome::kPlaced)

@@ -87,6 +87,9 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   kept.max_patience = read.max_patience;
   kept.is_service = read.is_service;
   kept.run = read.run;
+  if (read.invalid.empty()) kept.sibling_rules = read.sibling_rules;
+  // The labels of a gang that is made of pods would change whenever its first pod does.
+  if (kept.labels.empty() || !kept.is_made_of_pods()) kept.labels = read.labels;
   if (cause.changed && read.queue == kept.queue) kept.preemptible = read.preemptible;
   const bool named = read.priority_class != kept.priority_class || gang.stored ||
                      (gang.edits && gang.edits->priority);

@@ -63,6 +63,7 @@ bool resize(core::Workload& kept, const core::Workload& read) {
   kept.gang = std::move(gang);
   kept.quota_requests = std::move(quota);
   kept.templates = read.templates;
+  kept.replicas = read.replicas;
   kept.elastic = kept.elastic || !kept.gang.is_tree();
   return true;
 }
@@ -78,6 +79,7 @@ void follow_template(core::Workload& kept, const core::Workload& read) {
   }
   if (gang.is_tree() || kept.gang.is_tree()) kept.compute_domain = read.compute_domain;
   kept.claimed_domain = read.claimed_domain;
+  if (!kept.compute_domain.empty()) kept.replicas = read.replicas;
   kept.gang = std::move(gang);
   kept.quota_requests = read.quota_requests;
   kept.templates = read.templates;

@@ -37,6 +37,11 @@ Symbol distinct_nodes_lock() {
   return kLock;
 }
 
+Symbol domain_lock() {
+  static const Symbol kLock = lock_named("allowed-domain");
+  return kLock;
+}
+
 Amounts without_locks(const Amounts& amounts) {
   Amounts rest = amounts;
   for (const Amount& amount : amounts) {

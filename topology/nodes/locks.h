@@ -44,6 +44,9 @@ Symbol anti_affinity_lock(std::string_view selector);
 /// Keeps the pods of one gang apart. It is never booked, so it keeps no other gang from a node.
 Symbol distinct_nodes_lock();
 
+/// Keeps pods out of some domains during one search (actors/cache/closed_domains.h).
+Symbol domain_lock();
+
 Amounts without_locks(const Amounts& amounts);
 
 /// The locks among `amounts` that a pod holds against the pods of other gangs.

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/planner/evaluation/as_planned.h"
 
+#include "actors/planner/evaluation/whole_replicas.h"
 #include "actors/queues/shape.h"
 #include "model/nvlink_domains.h"
+#include "model/siblings.h"
 
 namespace tessera::core {
 namespace {
@@ -81,25 +83,54 @@ std::optional<DomainLevels> levels_as_held(const solver::Gang& gang, const Admis
 
 AsPlanned::AsPlanned(const Workload& workload, const PlanQueue& queue, const PlanContext& context)
     : given_(&workload) {
+  choose_levels(queue, context, nullptr, false);
+  keep_required_rules(queue, context, nullptr);
+}
+
+AsPlanned::AsPlanned(const Workload& workload, const PlanQueue& queue, const PlanContext& context,
+                     const Admission& held, For purpose)
+    : given_(&workload) {
+  choose_levels(queue, context, &held, purpose == For::kGrowth);
+  keep_required_rules(queue, context, &held);
+}
+
+AsPlanned AsPlanned::without_siblings(const Workload& workload, const PlanQueue& queue,
+                                      const PlanContext& context) {
+  AsPlanned planned(workload, {});
+  planned.choose_levels(queue, context, nullptr, false);
+  return planned;
+}
+
+void AsPlanned::choose_levels(const PlanQueue& queue, const PlanContext& context,
+                              const Admission* held, bool grows) {
+  const Workload& workload = *given_;
   if (workload.compute_domain.empty()) return;
   constexpr std::size_t kMostShapes = 4096;
   auto& known = context.worlds->domain_levels();
   if (known.size() >= kMostShapes) known.clear();
   const auto [at, is_new] = known.try_emplace(shape_of(workload, queue));
   if (is_new) at->second = levels_that_fit(workload, queue, context);
-  changed_ = with_levels(workload, at->second);
-  levels_ = at->second;
+  DomainLevels levels = at->second;
+  if (held != nullptr) {
+    const bool may_outgrow = grows && levels != DomainLevels::kRequired;
+    levels = levels_as_held(workload.gang, *held, *context.worlds, may_outgrow).value_or(levels);
+  }
+  levels_ = levels;
+  changed_ = levels == DomainLevels::kPreferred
+                 ? with_whole_replicas(context, workload, queue, held)
+                 : with_levels(workload, levels);
 }
 
-AsPlanned::AsPlanned(const Workload& workload, const PlanQueue& queue, const PlanContext& context,
-                     const Admission& held, For purpose)
-    : AsPlanned(workload, queue, context) {
-  if (workload.compute_domain.empty()) return;
-  const bool may_outgrow = purpose == For::kGrowth && levels_ != DomainLevels::kRequired;
-  const auto levels = levels_as_held(workload.gang, held, *context.worlds, may_outgrow);
-  if (!levels) return;
-  changed_ = with_levels(workload, *levels);
-  levels_ = levels;
+void AsPlanned::keep_required_rules(const PlanQueue& queue, const PlanContext& context,
+                                    const Admission* held) {
+  if (has_required_rule(*given_))
+    confine_to(AllowedDomains(context, *given_, queue, held).required());
+}
+
+void AsPlanned::confine_to(const Confinement& limits) {
+  if (limits.empty()) return;
+  if (!changed_) changed_ = std::make_unique<Workload>(*given_);
+  confine(limits, *changed_);
 }
 
 }  // namespace tessera::core

@@ -6,6 +6,7 @@
 #include "actors/fair_use/use_tracker.h"
 #include "actors/preemption/shared_searches.h"
 #include "actors/queues/admission_checks.h"
+#include "model/siblings.h"
 #include "model/wants_more.h"
 
 namespace tessera::core {
@@ -43,6 +44,11 @@ bool lacks_unused_quota(const Attempt& attempt) {
 Hope hope_of(const Workload& workload, const PlanQueue& queue, const Attempt& attempt,
              const PlanContext& context) {
   Hope hope;
+  if (has_required_rule(workload)) {  // Any gang that starts or ends may be a sibling.
+    hope = hope_of_growth(context);
+    hope.placements = true;
+    return hope;
+  }
   if (!is_monotone(workload, queue, context.options->profile.partial_admission)) {
     hope = hope_of_growth(context);
     // The search of trees tries every way: less room helps only by leading it to other flavors.

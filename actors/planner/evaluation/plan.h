@@ -73,6 +73,7 @@ struct PlanContext {
   UseTracker* use = nullptr;      // It is null without admissionFairSharing.
   bool* awaits_budget = nullptr;  // A search for victims sets this if a budget defeats it.
   SharedSearches* shared_searches = nullptr;  // It is set only during a plan.
+  PreemptionState* planned = nullptr;  // It gets the victims and promises of the plan in progress.
 
   /// The time from which limits count. `now` is a little later in an engine without a clock.
   std::int64_t time() const {

@@ -26,70 +26,62 @@ std::int64_t planned_pods(const Workload& workload, const std::vector<Window>& w
   return pods;
 }
 
-/// Each claiming pod needs a node of its own, so the gangs are taken as one pod set.
-DomainNames domain_for_all(const PlanContext& context, const Workload& workload,
-                           const PlanQueue& queue, std::int64_t pods, Symbol level) {
-  const std::vector<solver::PodSet>& own = workload.gang.pod_sets;
-  const auto sample = std::find_if(own.begin(), own.end(), claims_channel);
-  if (sample == own.end() || pods <= claiming_pods(workload) ||
-      pods > std::ssize(context.worlds->nodes()))
-    return {};
+/// Takes the gangs as one pod set of so many pods like those of the pod set `sample`.
+std::optional<Symbol> domain_with_room(const PlanContext& context, const Workload& workload,
+                                       const PlanQueue& queue, std::size_t sample,
+                                       std::int64_t pods, Symbol level) {
+  const solver::PodSet& own = workload.gang.pod_sets[sample];
   Workload all;
-  all.quota_requests = {workload.quota_requests[static_cast<std::size_t>(sample - own.begin())]};
+  all.quota_requests = {workload.quota_requests[sample]};
   solver::PodSet& together = all.gang.pod_sets.emplace_back();
   std::tie(together.name, together.request, together.filter) =
-      std::tie(sample->name, sample->request, sample->filter);
+      std::tie(own.name, own.request, own.filter);
   together.count = pods;
   together.topology.required = level;
   Attempt attempt =
       context.planner->evaluate(all, queue, context.worlds->current(), QuotaRule::kIgnore);
-  if (!attempt.placed) return {};
+  if (!attempt.placed) return std::nullopt;
   Decision decision;
   decision.pod_sets = std::move(attempt.pod_sets);
   DomainNames domains;
   add_domains(together,
               admission_of(decision, all, context.worlds->cluster(), context.definitions->flavors),
               level, context.worlds->by_host(), domains);
-  return domains;
+  return domains.empty() ? std::nullopt : std::optional(*domains.begin());
+}
+
+std::int64_t gpus_of_pod(const solver::PodSet& pods) {
+  return pods.request.get(topology::gpu_resource());
 }
 
 }  // namespace
 
-void share_nvlink_domain(const PlanContext& context, const Workload& workload,
-                         const PlanQueue& queue, const std::vector<Window>& windows,
-                         Attempt& attempt) {
-  // Gangs that are spread more widely than this gain nothing from a further search.
-  constexpr std::size_t kMostDomains = 4;
-  if (workload.claimed_domain.empty()) return;
-  const std::optional<Symbol> level = nvlink_level_of(*context.definitions->inventory);
-  if (!level) return;
-  DomainNames domains;
-  for (const Admitted* other : context.worlds->claiming(workload.claimed_domain)) {
-    add_claiming_domains(*other->workload, *other->admission, *level, context.worlds->by_host(),
-                         domains);
-    if (domains.size() > kMostDomains) return;
+std::optional<Symbol> domain_for_all(const PlanContext& context, const Workload& workload,
+                                     const PlanQueue& queue, const SiblingRule& rule,
+                                     const std::vector<Window>& windows) {
+  const std::vector<solver::PodSet>& own = workload.gang.pod_sets;
+  const auto with_room = [&](auto sample, std::int64_t pods) {
+    return domain_with_room(context, workload, queue,
+                            static_cast<std::size_t>(sample - own.begin()), pods, rule.level);
+  };
+  if (rule.expected_gpus > 0) {
+    const auto largest = std::max_element(own.begin(), own.end(), [](const auto& a, const auto& b) {
+      return gpus_of_pod(a) < gpus_of_pod(b);
+    });
+    if (largest == own.end() || gpus_of_pod(*largest) == 0 ||
+        rule.expected_gpus <= workload.total_gpus())
+      return std::nullopt;
+    return with_room(largest, (rule.expected_gpus - 1) / gpus_of_pod(*largest) + 1);
   }
-  const std::int64_t planned = domains.empty() ? planned_pods(workload, windows) : 0;
-  if (domains.empty() && workload.claimed_nodes > planned)
-    domains = domain_for_all(context, workload, queue, workload.claimed_nodes, *level);
-  if (domains.empty()) domains = domain_for_all(context, workload, queue, planned, *level);
-  for (const Symbol domain : domains) {
-    Workload confined = workload;
-    for (solver::PodSet& pods : confined.gang.pod_sets) {
-      if (claims_channel(pods))
-        pods.filter.node_selector.emplace_back(level->view(), domain.view());
-    }
-    Attempt there =
-        context.planner->evaluate(confined, queue, context.worlds->current(), context.rule());
-    const auto is_as_large = [](const PodSetDecision& a, const PodSetDecision& b) {
-      return a.count >= b.count;
-    };
-    if (!there.placed || !std::equal(there.pod_sets.begin(), there.pod_sets.end(),
-                                     attempt.pod_sets.begin(), attempt.pod_sets.end(), is_as_large))
-      continue;
-    attempt = std::move(there);
-    return;
+  if (rule.selector.empty() || rule.selector[0].key.view() != kClaimKey) return std::nullopt;
+  const std::int64_t planned = planned_pods(workload, windows);
+  for (const std::int64_t pods : {std::max(planned, workload.claimed_nodes), planned}) {
+    // Each claiming pod needs a node of its own.
+    if (pods <= claiming_pods(workload) || pods > std::ssize(context.worlds->nodes())) continue;
+    if (const auto domain = with_room(std::find_if(own.begin(), own.end(), claims_channel), pods))
+      return domain;
   }
+  return std::nullopt;
 }
 
 }  // namespace tessera::core

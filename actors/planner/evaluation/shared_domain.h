@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the gangs that claim one ComputeDomain in one NVLink domain where that has room. This only
-// changes where a gang is placed, and never whether it is.
+// Chooses a domain for the first of several gangs that should share one.
 #pragma once
 
 #include "actors/planner/evaluation/plan.h"
 
 namespace tessera::core {
 
-/// Moves a successful attempt to the domain of the gangs that hold nodes already. The first gang
-/// gets a domain that also has room for those that wait in `windows`, or for the ComputeDomain's
-/// numNodes.
-void share_nvlink_domain(const PlanContext& context, const Workload& workload,
-                         const PlanQueue& queue, const std::vector<Window>& windows,
-                         Attempt& attempt);
+/// Returns a domain that also has room for the gangs that are expected to follow. For a
+/// ComputeDomain, these are its numNodes, or else the gangs that wait in `windows`.
+std::optional<Symbol> domain_for_all(const PlanContext& context, const Workload& workload,
+                                     const PlanQueue& queue, const SiblingRule& rule,
+                                     const std::vector<Window>& windows);
 
 }  // namespace tessera::core

@@ -9,6 +9,8 @@
 #include "actors/planner/evaluation/room_needs.h"
 #include "actors/planner/evaluation/sharing.h"
 #include "actors/preemption/displacement.h"
+#include "actors/queues/shape.h"
+#include "model/siblings.h"
 
 namespace tessera::core {
 namespace {
@@ -233,11 +235,17 @@ std::shared_ptr<const ExpectedStart> Backfill::find(const Blocked& gang, Cells c
   const std::size_t future = reservations_.size();
   if (found_.size() <= future) found_.resize(future + 1);
   Found& last = found_[future];
+  const PlanQueue& queue = *context_->definitions->queues[gang.queue];
+  std::string confined_shape =
+      has_required_rule(*gang.item.workload)
+          ? shape_of(*AsPlanned(*gang.item.workload, queue, *context_), queue)
+          : "";
   const bool is_new = !last.start || gang.item.gang == kNoGang ||
-                      last.item.gang != gang.item.gang || last.item.workload != gang.item.workload;
+                      last.confined_shape != confined_shape || last.item.gang != gang.item.gang ||
+                      last.item.workload != gang.item.workload;
   if (is_new || last.closed != closed || !timeline_.stands(future)) {
     auto start = search(gang, is_new, closed);
-    last = {gang.item, std::move(closed), std::move(start)};
+    last = {gang.item, std::move(closed), std::move(start), std::move(confined_shape)};
   }
   return last.start;
 }

@@ -100,6 +100,7 @@ class Backfill {
     WindowItem item;
     std::vector<topology::CellId> closed;
     std::shared_ptr<const ExpectedStart> start;
+    std::string confined_shape;  // It changes with the domains that its siblings allow.
   };
 
   /// The last reservation of a flavor, by the names of its hosts.

@@ -11,6 +11,7 @@
 #include "actors/preemption/displacement.h"
 #include "actors/preemption/promises_aside.h"
 #include "actors/preemption/shared_searches.h"
+#include "model/siblings.h"
 #include "model/surplus.h"
 #include "solver/lowering/tree_members.h"
 
@@ -20,6 +21,14 @@ namespace {
 const PreemptionState& state_in(const PlanContext& context) {
   static const PreemptionState kNothing;
   return context.preemptions == nullptr ? kNothing : *context.preemptions;
+}
+
+void note_for_siblings(GangId gang, const Workload& workload, const Preemption& found,
+                       PreemptionState& planned) {
+  planned.promises[gang] = {std::make_shared<Workload>(workload), found.promise};
+  for (const Victim& victim : found.victims) {
+    if (!victim.shed) planned.evicting.emplace(victim.held.gang, gang);
+  }
 }
 
 }  // namespace
@@ -467,6 +476,8 @@ bool Preemptor::place_again(const Demand& demand, const Candidates& victims,
   if (own) take(*demand.workload, demand.queue, *own);
   for (std::size_t i = 0; own && i < victims.size(); ++i) {
     const Holder& holder = *victims[i]->holder;
+    // The new places of the victims do not count as siblings yet.
+    if (has_required_rule(*holder.admitted.workload)) break;
     const PlanQueue& queue =
         *context_.definitions->queue_of_node[static_cast<std::size_t>(holder.queue)];
     const AsPlanned planned(*holder.admitted.workload, queue, context_);
@@ -563,6 +574,7 @@ std::shared_ptr<const Preemption> Preemptor::commit(GangId gang, const Workload&
   found.promise = std::make_shared<Promise>(std::move(promise));
   books().promise(gang, workload, found.promise->admission);
   guarantees_.note_promise(gang, workload, queue, found.promise);
+  if (context_.planned != nullptr) note_for_siblings(gang, workload, found, *context_.planned);
   for (Victim& victim : found.victims) {
     if (!victim.promise) continue;
     victim.promise =

@@ -5,6 +5,7 @@
 
 #include "actors/planner/evaluation/as_planned.h"
 #include "actors/planner/evaluation/refit.h"
+#include "actors/planner/evaluation/sibling_placing.h"
 #include "actors/planner/policies/backfill.h"
 #include "actors/planner/policies/growth.h"
 
@@ -98,8 +99,9 @@ class PromisedTurns {
     const WindowItem& item = windows_[w].items[0];
     if (item.grows)
       return allowed_growth(context_, preemptor_, context_.worlds->live().at(item.gang), queue(w));
-    return context_.planner->evaluate(*AsPlanned(*item.workload, queue(w), context_), queue(w),
-                                      books_, context_.rule());
+    return place_among_siblings(context_,
+                                *AsPlanned::without_siblings(*item.workload, queue(w), context_),
+                                queue(w), AllowedDomains(context_, *item.workload, queue(w)));
   }
 
   /// Until an eviction ends, both its preemptor and its victims count against quota. As in

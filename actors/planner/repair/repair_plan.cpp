@@ -194,7 +194,10 @@ class RepairTurns {
     Trial trial(usage_);
     trial.release(usage_.held().at(gang.gang));
     const Attempt attempt = context_.planner->evaluate(
-        *AsPlanned(*gang.workload, *entry.queue, context_), queue, usage_, context_.rule());
+        *AsPlanned(*AsPlanned::without_siblings(*gang.workload, *entry.queue, context_),
+                   AllowedDomains(context_, *gang.workload, *entry.queue, gang.admission.get())
+                       .required()),
+        queue, usage_, context_.rule());
     const auto keeps_flavors = [](const PodSetDecision& now, const PodSetAssignment& before) {
       const auto was_held = [&](const auto& one) {
         return std::any_of(before.flavors.begin(), before.flavors.end(),

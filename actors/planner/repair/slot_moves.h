@@ -6,6 +6,7 @@
 #pragma once
 
 #include "actors/flavors/flavors.h"
+#include "actors/planner/evaluation/allowed_domains.h"
 #include "actors/planner/evaluation/refit.h"
 #include "model/replacement.h"
 #include "model/slots.h"
@@ -23,6 +24,7 @@ class SlotMoves {
   bool empty() const { return counts_ == std::vector<std::int64_t>(counts_.size()); }
   /// Its pod sets have the shapes of this round.
   const Workload& workload() const { return workload_; }
+  void confine(const Confinement& limits) { core::confine(limits, workload_); }
   void avoid_suspect_nodes() { core::avoid_suspect_nodes(workload_); }
 
   /// Returns why the queue cannot pay for slots that want more than they were charged.

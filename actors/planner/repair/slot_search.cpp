@@ -39,6 +39,20 @@ SlotSearch::SlotSearch(const PlanContext& context, Admitted gang)
 
 /// Returns true if the slots have found hosts.
 bool SlotSearch::move(const SlotMoves& moves) {
+  const bool has_rules =
+      !gang_.workload->sibling_rules.empty() || !gang_.workload->claimed_domain.empty();
+  if (!has_rules || queue_ == nullptr) return move_to_trusted_nodes(moves);
+  const AllowedDomains allowed(context_, *gang_.workload, *queue_, gang_.admission.get());
+  for (const Confinement& limits : allowed.choices()) {
+    SlotMoves confined = moves;
+    confined.confine(limits);
+    const bool has_moved = move_to_trusted_nodes(confined);
+    if (has_moved) return true;
+  }
+  return false;
+}
+
+bool SlotSearch::move_to_trusted_nodes(const SlotMoves& moves) {
   if (!workload().status.suspect_nodes.empty()) {
     SlotMoves elsewhere = moves;
     elsewhere.avoid_suspect_nodes();

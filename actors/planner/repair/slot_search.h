@@ -36,6 +36,7 @@ class SlotSearch {
     return result_.admission ? *result_.admission : *gang_.admission;
   }
   bool move(const SlotMoves& moves);
+  bool move_to_trusted_nodes(const SlotMoves& moves);
   bool move_as_filtered(const SlotMoves& asked, PassedOver tried);
   std::optional<std::size_t> place(SlotMoves& moves);
   bool fits_former_host(const Slot& slot);

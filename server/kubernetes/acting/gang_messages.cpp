@@ -7,6 +7,7 @@
 #include "model/reason.h"
 #include "output/text/pod_names.h"
 #include "output/text/preemption_text.h"
+#include "server/kubernetes/reading/constraints.h"
 #include "topology/text/wording.h"
 
 namespace tessera::kubernetes {
@@ -167,8 +168,8 @@ Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, co
   Trouble found = open_slots_trouble(gang, slots, nodes);
   for (const Pod* pod : slots.pods()) {
     if (found.exists() || pod->terminating) continue;
-    if (!pod->refusal.empty())
-      found = {core::Reason::kInvalid, "pod " + pod->name.name + " waits: " + pod->refusal};
+    if (const std::string refusal(refusal_of(*pod, *gang.workload)); !refusal.empty())
+      found = {core::Reason::kInvalid, "pod " + pod->name.name + " waits: " + refusal};
     if (!pod->other_gates.empty())
       found = {core::Reason::kGated, "pod " + pod->name.name + " has another scheduling gate"};
     if (pod->bound && !pod->trouble.empty())

@@ -2,6 +2,7 @@
 #include "server/kubernetes/acting/slot_tracker.h"
 
 #include "ingest/kinds/registry.h"
+#include "server/kubernetes/reading/constraints.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -200,7 +201,8 @@ void SlotTracker::observe(Pod& pod) {
                          pod_set, rank, pod.shape};
   if (const topology::NodeRecord* node = mirror_.nodes().find(pod.used_node()))
     seen.host = node->hostname();
-  seen.held = seen.state == kWaiting && (!pod.other_gates.empty() || !pod.refusal.empty());
+  seen.held = seen.state == kWaiting &&
+              (!pod.other_gates.empty() || !refusal_of(pod, *view_.workload).empty());
   if (pod.own_nodes) {
     seen.shape = shape_on_own_nodes(pod);
     seen.has_own_nodes = true;

@@ -7,6 +7,7 @@
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/node_filter_reader.h"
+#include "ingest/objects/pod_needs.h"
 #include "server/api/api_json.h"
 #include "server/objects/canonical_text.h"
 #include "topology/nodes/device_sets.h"
@@ -49,20 +50,22 @@ class ConstraintReader {
         pod_(pod),
         labels_(packed_labels(pod["metadata"]["labels"])) {}
 
-  /// One pod on each node meets any skew over hostnames.
+  /// One pod on each node meets any skew over hostnames. The engine keeps the other constraints.
   void read_spread() {
     for (Value each = pod_["spec"]["topologySpreadConstraints"].first(); each; each = each.next()) {
       if (each["whenUnsatisfiable"].text() != "DoNotSchedule" || !each["labelSelector"]) continue;
+      const std::string_view key = each["topologyKey"].text();
+      const bool is_by_host = key == topology::hostname_label().view();
+      if (!around_.has_locks ||
+          (is_by_host && is_pod() && !PodSelector(each["labelSelector"]).matches(labels_)))
+        return refuse(ingest::kSpreadRefusal);
+      if (!is_by_host) {
+        sibling_rules_.emplace_back(core::SiblingRule::Kind::kSkew, key);
+        continue;
+      }
       std::string text;
       live::append_json(each, text);
       Json rule = api::json_of(text);
-      if (each["topologyKey"].text() != topology::hostname_label().view() || !around_.has_locks ||
-          (is_pod() && !PodSelector(each["labelSelector"]).matches(labels_)))
-        return refuse(
-            "spec.topologySpreadConstraints: DoNotSchedule is supported only over "
-            "kubernetes.io/hostname, for a selector that matches the pod: use ScheduleAnyway, or "
-            "ask for equal parts with the annotations "
-            "kueue.x-k8s.io/podset-slice-required-topology and kueue.x-k8s.io/podset-slice-size");
       apart_.push_back({{"labelSelector", rule["labelSelector"]},
                         {"topologyKey", rule["topologyKey"]},
                         {"matchLabelKeys", rule.value("matchLabelKeys", Json::array())}});
@@ -106,18 +109,24 @@ class ConstraintReader {
   void read_neighbors() {
     const Value affinity = pod_["spec"]["affinity"];
     const std::vector<PodTerm> repels = required_pod_terms(namespace_, affinity["podAntiAffinity"]);
+    std::vector<PodTerm> left_to_engine;
     for (const PodTerm& term : repels) {
       if (!is_readable(term, "podAntiAffinity")) continue;
       const bool of_itself = term.selects(namespace_, labels_);
-      if (of_itself && is_pod() && !is_alone() && !holds_lock(repels, term))
-        refuse(
-            "spec.affinity.podAntiAffinity: the pods of a gang can avoid each other only by "
-            "kubernetes.io/hostname");
+      const bool avoids_own_gang =
+          of_itself && is_pod() && !is_alone() && !holds_lock(repels, term);
+      if (avoids_own_gang && around_.has_locks && term.namespaces == std::set{namespace_}) {
+        sibling_rules_.emplace_back(core::SiblingRule::Kind::kApart, term.topology_key);
+        left_to_engine.push_back(term);
+        continue;
+      }
+      if (avoids_own_gang) refuse(ingest::kAntiAffinityRefusal);
       avoid(term.topology_key,
             around_.neighbors.selected_by(term, of_itself || !is_pod(), reader_));
     }
     if (!is_pod()) return;  // A controller adds labels that a template lacks.
-    for (const auto& [key, found] : around_.neighbors.repelling(namespace_, labels_, repels))
+    for (const auto& [key, found] :
+         around_.neighbors.repelling(namespace_, labels_, repels, left_to_engine))
       avoid(key, found);
     for (const PodTerm& term :
          joint_terms(required_pod_terms(namespace_, affinity["podAffinity"]))) {
@@ -159,6 +168,7 @@ class ConstraintReader {
   }
 
   const std::string& refusal() const { return refusal_; }
+  const auto& sibling_rules() const { return sibling_rules_; }
   const std::string& repelled_by() const { return repelled_by_; }
 
   /// `path` leads to the pod's spec.
@@ -242,6 +252,7 @@ class ConstraintReader {
   Value pod_;
   std::string labels_, refusal_, repelled_by_;
   Json shared_, own_, apart_;
+  std::vector<std::pair<core::SiblingRule::Kind, std::string>> sibling_rules_;
 };
 
 struct Template {
@@ -286,6 +297,7 @@ live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value objec
     constraints.avoid_hosts(closed);
     pod.is_outranked = !closed.empty();
     pod.refusal = constraints.refusal();
+    pod.sibling_rules = constraints.sibling_rules();
     pod.repelled_by = constraints.repelled_by();
     const bool depends_on_others =
         pod.is_outranked || !pod.repelled_by.empty() || !pod.repels.empty() ||
@@ -296,6 +308,18 @@ live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value objec
   live::Manifest copy = trim(pod.refusal);
   constraints.write("/spec", copy);
   return copy;
+}
+
+std::string_view refusal_of(const Pod& pod, const core::Workload& gang) {
+  for (const auto& wanted : pod.sibling_rules) {
+    const auto keeps_it = [&](const core::SiblingRule& each) {
+      return each.is_required && each.kind == wanted.first && each.level.view() == wanted.second;
+    };
+    if (std::none_of(gang.sibling_rules.begin(), gang.sibling_rules.end(), keeps_it))
+      return wanted.first == core::SiblingRule::Kind::kSkew ? ingest::kSpreadRefusal
+                                                            : ingest::kAntiAffinityRefusal;
+  }
+  return pod.refusal;
 }
 
 live::Manifest constrained_job(const Surroundings& around, Job& job, const std::string& reader,

@@ -32,7 +32,10 @@ using Trim = std::function<live::Manifest(const std::string& refusal)>;
 /// depends on.
 live::Manifest constrained_pod(const Surroundings& around, Pod& pod, reader::Value object,
                                const Trim& trim);
-/// Does the same for each pod template of a job.
+/// Returns why the waiting pod cannot start in this gang, or an empty text. A constraint that was
+/// added to the pod after its template was read is no rule of the gang.
+std::string_view refusal_of(const Pod& pod, const core::Workload& gang);
+/// Does what constrained_pod() does for each pod template of a job.
 live::Manifest constrained_job(const Surroundings& around, Job& job, const std::string& reader,
                                reader::Value object, const Trim& trim);
 

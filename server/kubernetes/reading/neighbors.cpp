@@ -69,11 +69,15 @@ const Neighbors::Found& Neighbors::selected_by(const PodTerm& term, bool locks,
 }
 
 std::map<std::string, Neighbors::Found> Neighbors::repelling(
-    const std::string& namespace_name, const std::string& labels,
-    const std::vector<PodTerm>& own) const {
+    const std::string& namespace_name, const std::string& labels, const std::vector<PodTerm>& own,
+    const std::vector<PodTerm>& ignored) const {
   std::map<std::string, Found> closed;
   for (const auto& [text, each] : holders_) {
-    if (!each.term.selects(namespace_name, labels) || holds_lock(own, each.term)) continue;
+    const PodTerm& term = each.term;
+    const bool is_ignored = std::any_of(ignored.begin(), ignored.end(), [&](const PodTerm& other) {
+      return other.text == term.text;
+    });
+    if (is_ignored || !term.selects(namespace_name, labels) || holds_lock(own, term)) continue;
     for (const auto& [node, pods] : each.nodes)
       add_domain(node, *pods.begin(), each.term, closed[each.term.topology_key]);
   }

@@ -36,8 +36,8 @@ class Neighbors {
   const Found& selected_by(const PodTerm& term, bool locks, const std::string& reader);
   /// Returns by node label the domains of the pods whose anti-affinity selects such a pod.
   std::map<std::string, Found> repelling(const std::string& namespace_name,
-                                         const std::string& labels,
-                                         const std::vector<PodTerm>& own) const;
+                                         const std::string& labels, const std::vector<PodTerm>& own,
+                                         const std::vector<PodTerm>& ignored) const;
   /// Empties the cache, and returns its readers.
   std::set<std::string> forget();
 

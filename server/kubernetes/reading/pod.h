@@ -9,6 +9,7 @@
 #include "model/document/value.h"
 #include "model/gang_seat.h"
 #include "model/pod_shape.h"
+#include "model/workload.h"
 #include "server/kubernetes/ports/resource.h"
 #include "server/kubernetes/reading/pod_selector.h"
 #include "server/kubernetes/reading/predecessors.h"
@@ -71,8 +72,9 @@ struct Pod {
   Charge charge;
   std::string
       trouble;  // It says why a released pod is not bound, or why a container does not start.
-  std::string controller;  // This is its uid.
-  bool rejected = false;   // Its kubelet has failed it at admission.
+  std::string controller;                            // This is its uid.
+  std::shared_ptr<const core::Origin> unread_owner;  // No rule or document reads its controller.
+  bool rejected = false;                             // Its kubelet has failed it at admission.
   bool can_succeed = false;
   bool may_be_forced = false;  // Its annotation allows a deletion by force.
   /// This is the hash of what its spec asks of the labels and devices of nodes, or 0 if nothing.
@@ -85,8 +87,10 @@ struct Pod {
   std::string condition;           // the message of PodScheduled
   std::string nominated;           // node
   std::string refusal;             // why it cannot start
-  std::string repelled_by;         // Anti-affinity keeps it away from the pod of this Name::key().
-  std::string text;  // This is the whole object, if its constraints depend on other objects.
+  /// The gang must have a rule of each of these kinds and levels, or the pod cannot start.
+  std::vector<std::pair<core::SiblingRule::Kind, std::string>> sibling_rules;
+  std::string repelled_by;  // Anti-affinity keeps it away from the pod of this Name::key().
+  std::string text;         // This is the whole object, if its constraints depend on other objects.
   RequestParameters request_parameters;
   bool is_outranked = false;  // Pods that yield to others, but not to it, close a node to it.
   bool has_scale_down_hint = false;  // It has kSafeToEvictAnnotation.

@@ -8,23 +8,6 @@
 
 namespace tessera::kubernetes {
 
-std::string packed_labels(reader::Value labels) {
-  std::string packed;
-  for (reader::Value each = labels.first(); each; each = each.next())
-    packed.append(each.key()).append("=").append(each.text()) += '\n';
-  packed.shrink_to_fit();
-  return packed;
-}
-
-std::optional<std::string_view> label_in(std::string_view packed, std::string_view key) {
-  for (std::size_t end = 0; (end = packed.find('\n')) != std::string_view::npos;
-       packed.remove_prefix(end + 1)) {
-    if (key.size() < end && packed[key.size()] == '=' && packed.starts_with(key))
-      return packed.substr(key.size() + 1, end - key.size() - 1);
-  }
-  return std::nullopt;
-}
-
 PodSelector::PodSelector(reader::Value selector) : present_(selector.is(reader::Type::kMap)) {
   for (reader::Value each = selector["matchLabels"].first(); each; each = each.next())
     requirements_.push_back({std::string(each.key()), "In", {std::string(each.text())}});

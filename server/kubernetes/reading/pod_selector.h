@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Selectors of pods, for disruption budgets and pod affinity. The labels of a pod are kept as one
-// text, because the mirror holds them for every pod.
+// Selectors of pods, for disruption budgets and pod affinity.
 #pragma once
 
 #include <set>
 #include <string>
 #include <vector>
 
-#include "model/document/value.h"
+#include "model/packed_labels.h"
 
 namespace tessera::kubernetes {
 
-std::string packed_labels(reader::Value labels);
-/// Returns nothing if the label is absent.
-std::optional<std::string_view> label_in(std::string_view packed, std::string_view key);
+using core::label_in;
+using core::packed_labels;
 
 class PodSelector {
  public:

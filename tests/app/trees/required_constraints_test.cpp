@@ -80,13 +80,12 @@ TEST(RequiredAffinity, AKeyThatIsNoLevelStopsAGangButNotALonePod) {
   EXPECT_THAT(pod.err, HasSubstr("not honoured: pod affinity"));
 }
 
-TEST(RequiredAffinity, WarnsIfTwoGangsHaveOneSelector) {
+TEST(RequiredAffinity, GangsOfANamespaceWithOneSelectorShareADomain) {
   const std::string first = job_with_terms("a", 2, {"rack"});
-  const char* const warning = "pod affinity to the pods of other gangs";
-  EXPECT_THAT((TreeScene{{2, 2}, first + job_with_terms("b", 2, {"rack"})}.run({"schedule"}).err),
-              HasSubstr(warning));
-  EXPECT_THAT((TreeScene{{2, 2}, first + job_with_terms("x/b", 2, {"rack"})}.run({"schedule"}).err),
-              Not(HasSubstr(warning)));
+  EXPECT_EQ((TreeScene{{2, 2}, first + job_with_terms("b", 2, {"rack"})}.run({"schedule"}).exit),
+            kWaits);
+  EXPECT_EQ((TreeScene{{2, 2}, first + job_with_terms("x/b", 2, {"rack"})}.run({"schedule"}).exit),
+            0);
 }
 
 TEST(PodGroupMinimum, AboveTheSumOfItsSubgroupsCountsPodsUnlessKaiWroteIt) {

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/cache/siblings.h"
+
+#include "model/nvlink_domains.h"
+#include "model/siblings.h"
+
+namespace tessera::core {
+namespace {
+
+bool is_before(const DomainCounts::Entry& entry, Symbol domain) {
+  return entry.first.id() < domain.id();
+}
+
+/// A gang that is spread itself counts only with the pod sets that are spread.
+bool is_spread_part(const Workload& workload, const std::string& pod_set) {
+  const auto own =
+      std::find_if(workload.sibling_rules.begin(), workload.sibling_rules.end(),
+                   [](const SiblingRule& each) { return each.kind == SiblingRule::Kind::kShare; });
+  return own == workload.sibling_rules.end() || own->binds(pod_set);
+}
+
+}  // namespace
+
+void DomainCounts::add(Symbol domain, std::int64_t count) {
+  auto at = std::lower_bound(entries_.begin(), entries_.end(), domain, is_before);
+  if (at == entries_.end() || at->first != domain) at = entries_.emplace(at, domain, 0);
+  at->second += count;
+  if (at->second <= 0) entries_.erase(at);
+}
+
+void DomainCounts::add(const SiblingRule& rule, const Workload& workload,
+                       const Admission& admission, const NodeOfHost& node_of, int sign) {
+  const bool counts_gangs = rule.kind == SiblingRule::Kind::kShare;
+  DomainNames of_gang;
+  for (const solver::PodSet& pod_set : workload.gang.pod_sets) {
+    std::int64_t left = selected_pods(rule, workload, pod_set, INT64_MAX);
+    if (left == 0 || (counts_gangs && !is_spread_part(workload, pod_set.name))) continue;
+    for_each_domain(pod_set, admission, rule.level, node_of, [&](Symbol domain, std::int64_t pods) {
+      pods = std::min(pods, left);
+      left -= pods;
+      if (pods > 0 && !counts_gangs) add(domain, sign * pods);
+      if (pods > 0 && counts_gangs) of_gang.insert(domain);
+    });
+  }
+  for (const Symbol domain : of_gang) add(domain, sign);
+}
+
+std::int64_t DomainCounts::at(Symbol domain) const {
+  const auto found = std::lower_bound(entries_.begin(), entries_.end(), domain, is_before);
+  return found != entries_.end() && found->first == domain ? found->second : 0;
+}
+
+const DomainCounts& Siblings::counts(const std::string& namespace_name, const SiblingRule& rule) {
+  constexpr std::size_t kMostRulesOfNamespace = 256;
+  std::map<std::string, Tally>& own = tallies_[namespace_name];
+  std::string key = counting_key(rule);
+  if (const auto known = own.find(key); known != own.end()) return known->second.counts;
+  if (own.size() >= kMostRulesOfNamespace) own.clear();
+  Tally& tally = own.emplace(std::move(key), Tally{rule}).first->second;
+  for (const auto& [id, gang] : gangs_) {
+    if (gang.workload->namespace_name == namespace_name)
+      tally.counts.add(rule, *gang.workload, *gang.admission, node_of_, 1);
+  }
+  for (auto pod = pods_.lower_bound(PodName(namespace_name, ""));
+       pod != pods_.end() && (*pod)->namespace_name == namespace_name; ++pod)
+    count(**pod, 1, tally);
+  return tally.counts;
+}
+
+void Siblings::note(const Admitted& gang, int sign) {
+  const auto own = tallies_.find(gang.workload->namespace_name);
+  if (own == tallies_.end()) return;
+  for (auto& [key, tally] : own->second)
+    tally.counts.add(tally.rule, *gang.workload, *gang.admission, node_of_, sign);
+}
+
+void Siblings::note(const PodRecord& pod, int sign) {
+  const auto own = tallies_.find(pod.namespace_name);
+  if (own == tallies_.end()) return;
+  for (auto& [key, tally] : own->second) count(pod, sign, tally);
+}
+
+void Siblings::count(const PodRecord& pod, int sign, Tally& tally) {
+  if (!selects(tally.rule, pod)) return;
+  const std::optional<Symbol> host = pod.node.symbol();
+  const topology::NodeRecord* node = host ? node_of_(*host) : nullptr;
+  const auto domain = node == nullptr ? std::nullopt : node->labels.find(tally.rule.level);
+  if (!domain) return;
+  if (tally.rule.kind == SiblingRule::Kind::kShare && !pod.workload.empty()) {
+    const auto at = tally.pods_of_gang.try_emplace({pod.workload, domain->id()}).first;
+    const bool was_there = at->second > 0;
+    at->second += sign;
+    if (was_there && at->second > 0) return;
+    if (at->second <= 0) tally.pods_of_gang.erase(at);
+  }
+  tally.counts.add(*domain, sign);
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Siblings: how many siblings each domain has, for the rules that gangs have asked about.
+//
+// ClusterCache owns it, and reports each admitted gang and bound pod that comes or goes. The first
+// question about a rule costs a pass over the gangs and pods. From then on, its counts follow by
+// deltas until the labels of a node change.
+#pragma once
+
+#include <map>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "model/admitted.h"
+#include "model/broken_hosts.h"
+#include "model/pod_record.h"
+
+namespace tessera::core {
+
+/// The domains that have siblings, in the order of their Symbol::id().
+class DomainCounts {
+ public:
+  using Entry = std::pair<Symbol, std::int64_t>;
+
+  void add(Symbol domain, std::int64_t count);
+  /// Adds the siblings that one gang stands for. `sign` is 1 or -1.
+  void add(const SiblingRule& rule, const Workload& workload, const Admission& admission,
+           const NodeOfHost& node_of, int sign);
+  std::int64_t at(Symbol domain) const;
+  const std::vector<Entry>& entries() const { return entries_; }
+
+ private:
+  std::vector<Entry> entries_;
+};
+
+class Siblings {
+ public:
+  using Gangs = std::unordered_map<GangId, Admitted>;
+
+  /// Both containers outlive this.
+  Siblings(const Gangs& gangs, const SortedPods& pods, NodeOfHost node_of)
+      : gangs_(gangs), pods_(pods), node_of_(std::move(node_of)) {}
+
+  /// The result is valid until the next call of any member.
+  const DomainCounts& counts(const std::string& namespace_name, const SiblingRule& rule);
+  void note(const Admitted& gang, int sign);
+  void note(const PodRecord& pod, int sign);
+  void forget() { tallies_.clear(); }
+
+ private:
+  struct Tally {
+    SiblingRule rule;
+    DomainCounts counts = {};
+    /// Under a rule of shares, the pods of one gang in one domain are one sibling.
+    std::map<std::pair<std::string, std::uint32_t>, std::int64_t> pods_of_gang = {};
+  };
+  void count(const PodRecord& pod, int sign, Tally& tally);
+
+  const Gangs& gangs_;
+  const SortedPods& pods_;
+  NodeOfHost node_of_;
+  std::unordered_map<std::string, std::map<std::string, Tally>> tallies_;  // by namespace and rule
+};
+
+}  // namespace tessera::core

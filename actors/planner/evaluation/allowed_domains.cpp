@@ -1,0 +1,298 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/planner/evaluation/allowed_domains.h"
+
+#include <algorithm>
+
+#include "actors/planner/evaluation/shared_domain.h"
+#include "model/siblings.h"
+#include "model/slots.h"
+#include "topology/text/wording.h"
+
+namespace tessera::core {
+namespace {
+
+using RuleKind = SiblingRule::Kind;
+
+std::optional<SiblingRule> rule_of_claim(const PlanContext& context, const Workload& workload) {
+  if (workload.claimed_domain.empty()) return std::nullopt;
+  const std::optional<Symbol> level = nvlink_level_of(*context.definitions->inventory);
+  if (!level) return std::nullopt;
+  SiblingRule rule{
+      RuleKind::kTogether, false, *level, {label_is(kClaimKey, workload.claimed_domain)}};
+  for (const solver::PodSet& each : workload.gang.pod_sets) {
+    if (claims_channel(each)) rule.pod_sets.push_back(each.name);
+  }
+  if (rule.pod_sets.empty()) return std::nullopt;
+  if (rule.pod_sets.size() == workload.gang.pod_sets.size()) rule.pod_sets.clear();
+  return rule;
+}
+
+bool has_untolerated_taint(const PlanContext& context, const topology::NodeRecord& node,
+                           const topology::NodeFilter& filter) {
+  const std::span<const Flavor> flavors = context.definitions->flavors;
+  return !node.usable() || std::all_of(flavors.begin(), flavors.end(), [&](const Flavor& each) {
+    return topology::first_untolerated(node.taints, filter.tolerations, each.record.tolerations) !=
+           nullptr;
+  });
+}
+
+/// Returns the next higher count of a domain, or `most` if there is none.
+std::int64_t next_count(const DomainCounts& siblings, std::int64_t most) {
+  std::int64_t next = INT64_MAX;
+  for (const auto& [domain, count] : siblings.entries()) {
+    if (count > most) next = std::min(next, count);
+  }
+  return next == INT64_MAX ? most : next;
+}
+
+}  // namespace
+
+void confine(const Confinement& limits, Workload& workload) {
+  using enum topology::LabelOperator;
+  for (const auto& [rule, domains] : limits) {
+    const topology::AskedText key(rule->level);
+    const bool needs_label = rule->kind == RuleKind::kShare || rule->kind == RuleKind::kSkew;
+    const topology::LabelRequirement listed{
+        key, rule->kind == RuleKind::kTogether ? kIn : kNotIn, {domains.begin(), domains.end()}};
+    for (solver::PodSet& pods : workload.gang.pod_sets) {
+      if (!rule->binds(pods.name)) continue;
+      if (needs_label) require_label({key, kExists, {}}, pods.filter);
+      if (!domains.empty()) require_label(listed, pods.filter);
+    }
+  }
+}
+
+bool is_selected_node(const PlanContext& context, const PlanQueue& queue,
+                      const topology::NodeFilter& filter, topology::NodeId node) {
+  const topology::NodeRecord& record = context.worlds->nodes()[topology::index(node)];
+  const auto has_label = [&](const auto& each) {
+    return record.labels.find(each.first) == each.second;
+  };
+  const auto has_flavor = [&](FlavorId flavor) {
+    const auto& labels = context.definitions->flavors[index(flavor)].record.node_labels;
+    return std::all_of(labels.begin(), labels.end(), has_label);
+  };
+  const bool is_of_queue =
+      std::any_of(queue.groups.begin(), queue.groups.end(), [&](const auto& each) {
+        return std::any_of(each.flavors.begin(), each.flavors.end(), has_flavor);
+      });
+  static const std::vector<topology::Toleration> kEveryTaint{
+      {{}, topology::TolerationOperator::kExists, {}, {}, {}}};
+  return is_of_queue && !context.worlds->cluster().tree_hosts().is_deleted(node) &&
+         topology::test_node(record, filter, kEveryTaint).cause == topology::FilterCause::kNone;
+}
+
+AllowedDomains::AllowedDomains(const PlanContext& context, const Workload& workload,
+                               const PlanQueue& queue, const Admission* held)
+    : context_(context),
+      workload_(workload),
+      queue_(queue),
+      held_(held),
+      claim_rule_(rule_of_claim(context, workload)) {
+  const auto add = [&](const SiblingRule& rule) {
+    Counted& counted = rules_.emplace_back(Counted{&rule, count(rule), own_domains(rule)});
+    counted.most = most_siblings(rule, counted.siblings);
+  };
+  if (claim_rule_) add(*claim_rule_);
+  for (const SiblingRule& rule : workload.sibling_rules) add(rule);
+}
+
+DomainCounts AllowedDomains::count(const SiblingRule& rule) const {
+  ClusterCache& cache = *context_.worlds;
+  const NodeOfHost node_of = cache.by_host();
+  // Most jobs have a ComputeDomain of their own, so it is not worth a tally.
+  const bool is_of_claim = claim_rule_ && &rule == &*claim_rule_;
+  DomainCounts counts =
+      is_of_claim ? DomainCounts() : cache.siblings().counts(workload_.namespace_name, rule);
+  const auto add = [&](const Workload& other, const Admission& admission, int sign) {
+    if (other.namespace_name == workload_.namespace_name)
+      counts.add(rule, other, admission, node_of, sign);
+  };
+  for (const Admitted* each :
+       is_of_claim ? cache.claiming(workload_.claimed_domain) : std::vector<const Admitted*>())
+    add(*each->workload, *each->admission, 1);
+  if (held_ != nullptr) add(workload_, *held_, -1);
+  const auto leave_out = [&](GangId gang) {
+    const auto live = cache.live().find(gang);
+    if (live != cache.live().end() &&
+        (held_ == nullptr || live->second.workload->name != workload_.name))
+      add(*live->second.workload, *live->second.admission, -1);
+  };
+  const auto expect = [&](GangId gang, const Workload& other, const Promise& promise) {
+    if (!promise.grows && &other != &workload_ && cache.current().has_promise(gang))
+      add(other, promise.admission, 1);
+  };
+  static const PreemptionState kNothing;
+  const PreemptionState& earlier =
+      context_.preemptions == nullptr ? kNothing : *context_.preemptions;
+  const PreemptionState& planned = context_.planned == nullptr ? kNothing : *context_.planned;
+  for (const auto& [gang, preemptor] : earlier.evicting) {
+    if (!earlier.shedding.contains(gang)) leave_out(gang);
+  }
+  for (const auto& [gang, preemptor] : planned.evicting) {
+    if (!earlier.evicting.contains(gang)) leave_out(gang);
+  }
+  for (const auto& [gang, each] : earlier.promises) {
+    if (!planned.promises.contains(gang)) expect(gang, *each.workload, *each.promise);
+  }
+  for (const auto& [gang, each] : planned.promises) expect(gang, *each.workload, *each.promise);
+  return counts;
+}
+
+DomainNames AllowedDomains::own_domains(const SiblingRule& rule) const {
+  DomainNames own;
+  const NodeOfHost node_of = context_.worlds->by_host();
+  for (const solver::PodSet& each : workload_.gang.pod_sets) {
+    if (held_ != nullptr && rule.binds(each.name))
+      add_domains(each, *held_, rule.level, node_of, own);
+  }
+  for (const solver::GangGroup& group : workload_.gang.groups) {
+    for (const std::string& host : group.running) {
+      const std::optional<Symbol> name = topology::AskedText(host).symbol();
+      const topology::NodeRecord* node = name ? node_of(*name) : nullptr;
+      if (const auto domain = node == nullptr ? std::nullopt : node->labels.find(rule.level))
+        own.insert(*domain);
+    }
+  }
+  return own;
+}
+
+std::int64_t AllowedDomains::most_siblings(const SiblingRule& rule,
+                                           const DomainCounts& siblings) const {
+  if (rule.kind == RuleKind::kSkew) return fewest_siblings(rule, siblings) + rule.max_skew - 1;
+  if (rule.kind != RuleKind::kShare) return 0;
+  std::int64_t all = 0;
+  for (const auto& [domain, count] : siblings.entries()) all += count;
+  return all * rule.share / kWholeShare;
+}
+
+/// This is Kubernetes' global minimum, which only looks at eligible domains.
+std::int64_t AllowedDomains::fewest_siblings(const SiblingRule& rule,
+                                             const DomainCounts& siblings) const {
+  const std::vector<solver::PodSet>& all = workload_.gang.pod_sets;
+  const auto bound =
+      std::find_if(all.begin(), all.end(), [&](const auto& each) { return rule.binds(each.name); });
+  if (bound == all.end() || siblings.entries().empty()) return 0;
+  const topology::NodeFilter& filter = bound->filter;
+  const auto is_eligible = [&](topology::NodeId node) {
+    const topology::NodeRecord& record = context_.worlds->nodes()[topology::index(node)];
+    return !(rule.honors_taints && has_untolerated_taint(context_, record, filter)) &&
+           is_selected_node(context_, queue_,
+                            rule.honors_affinity ? filter : topology::NodeFilter(), node);
+  };
+  const std::string key = queue_.name + (rule.honors_affinity ? " +" : " -") +
+                          (rule.honors_taints ? "+" : "-") + filter.key();
+  const std::vector<Symbol>& eligible = context_.worlds->label_domains().passing(
+      rule.level, context_.worlds->nodes(), key, is_eligible);
+  if (std::ssize(eligible) < std::max<std::int64_t>(1, rule.min_domains) ||
+      eligible.size() > siblings.entries().size())
+    return 0;
+  std::int64_t fewest = INT64_MAX;
+  for (const Symbol domain : eligible) fewest = std::min(fewest, siblings.at(domain));
+  return fewest;
+}
+
+void AllowedDomains::add_limit(const Counted& counted, std::int64_t most, Confinement& limits) {
+  const SiblingRule& rule = *counted.rule;
+  const bool joins = rule.kind == RuleKind::kTogether;
+  DomainLimit limit{&rule, std::vector<Symbol>(counted.siblings.entries().size())};
+  auto end = limit.domains.begin();
+  for (const auto& [domain, count] : counted.siblings.entries()) {
+    if (count > most) *end++ = domain;
+  }
+  limit.domains.erase(end, limit.domains.end());
+  if (!counted.own.empty())
+    std::erase_if(limit.domains, [&](Symbol domain) { return counted.own.contains(domain); });
+  if (joins && !counted.siblings.entries().empty())
+    limit.domains.insert(limit.domains.end(), counted.own.begin(), counted.own.end());
+  const bool needs_label = rule.is_required && !joins && rule.kind != RuleKind::kApart;
+  if (!limit.domains.empty() || needs_label) limits.push_back(std::move(limit));
+}
+
+Confinement AllowedDomains::required() const {
+  Confinement limits;
+  for (const Counted& each : rules_) {
+    if (each.rule->is_required) add_limit(each, each.most, limits);
+  }
+  return limits;
+}
+
+/// If the allowed domains of a preferred rule are full, those with the fewest siblings come next.
+/// Otherwise, one full domain would let all further replicas gather in a single one.
+std::vector<Confinement> AllowedDomains::choices() const {
+  constexpr int kMostSteps = 4;
+  std::vector<Confinement> all;
+  const auto offer = [&](Confinement limits) {
+    if (std::find(all.begin(), all.end(), limits) == all.end()) all.push_back(std::move(limits));
+  };
+  const auto add_preferred = [](const Counted& each, int steps, Confinement& limits) {
+    if (each.roomy_domain) return limits.push_back({each.rule, {*each.roomy_domain}});
+    if (each.rule->is_required) return;
+    std::int64_t most = each.most;
+    for (; steps > 0 && each.rule->kind != RuleKind::kTogether; --steps)
+      most = next_count(each.siblings, most);
+    add_limit(each, most, limits);
+  };
+  const auto is_preferred = [](const Counted& each) {
+    return !each.rule->is_required || each.roomy_domain;
+  };
+  const auto preferred = std::count_if(rules_.begin(), rules_.end(), is_preferred);
+  for (int steps = 0; preferred > 0 && steps < kMostSteps; ++steps) {
+    Confinement limits = required();
+    for (const Counted& each : rules_) add_preferred(each, steps, limits);
+    offer(std::move(limits));
+  }
+  for (auto each = rules_.begin(); preferred > 1 && each != rules_.end(); ++each) {
+    Confinement limits = required();
+    add_preferred(*each, 0, limits);
+    if (limits != required()) offer(std::move(limits));
+  }
+  Confinement last = required();
+  std::erase(all, last);
+  all.push_back(std::move(last));
+  return all;
+}
+
+void AllowedDomains::leave_room_for_siblings(const std::vector<Window>& windows) {
+  for (Counted& each : rules_) {
+    if (each.rule->kind == RuleKind::kTogether && each.siblings.entries().empty())
+      each.roomy_domain = domain_for_all(context_, workload_, queue_, *each.rule, windows);
+  }
+}
+
+std::vector<SiblingCensus> AllowedDomains::census() const {
+  std::vector<SiblingCensus> all;
+  for (const Counted& each : rules_) {
+    const bool joins = each.rule->kind == RuleKind::kTogether;
+    if (joins && each.siblings.entries().empty()) continue;
+    SiblingCensus& census =
+        all.emplace_back(SiblingCensus{rule_text(*each.rule), each.rule->is_required});
+    for (const auto& [domain, count] : each.siblings.entries())
+      census.domains.push_back({domain.str(), count, joins || count <= each.most});
+    std::sort(census.domains.begin(), census.domains.end(),
+              [](const auto& a, const auto& b) { return a.name < b.name; });
+  }
+  return all;
+}
+
+std::pair<Reason, std::string> AllowedDomains::obstacle() const {
+  constexpr std::size_t kMostNames = 4;
+  Reason reason = Reason::kTopologyFit;
+  std::vector<std::string> parts;
+  for (const auto& [rule, domains] : required()) {
+    const bool joins = rule->kind == RuleKind::kTogether;
+    if (!joins) reason = Reason::kSpread;
+    std::vector<std::string> names;
+    for (const Symbol domain : DomainNames(domains.begin(), domains.end())) {
+      if (names.size() < kMostNames) names.push_back(domain.str());
+    }
+    if (domains.size() > kMostNames)
+      names.push_back("and " + std::to_string(domains.size() - kMostNames) + " more");
+    parts.push_back(rule_text(*rule) +
+                    (domains.empty() ? " needs nodes with that label"
+                                     : (joins ? " allows only " : " rules out ") + joined(names)));
+  }
+  return {reason, "no allowed domain has room: " + joined(parts, "; ")};
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads what a pod says about the domains of its siblings: Kueue's spreading annotation, topology
+// spread constraints, and the selectors of pod affinity.
+//
+// Called by read_pod_needs(). Whether a rule suits the whole gang is decided when it is linked
+// (ingest/link/sibling_rules.h).
+#pragma once
+
+#include <functional>
+
+#include "ingest/objects/pod_needs.h"
+
+namespace tessera::ingest {
+
+/// A selector has at most so many keys and values together.
+inline constexpr std::size_t kMostSelectorEntries = 256;
+
+using PodSelector = std::vector<topology::LabelRequirement>;
+/// Returns the value that a label of the pod has or will have.
+using OwnLabel = std::function<std::optional<std::string>(std::string_view key)>;
+
+/// Reads the labelSelector and matchLabelKeys of a term or constraint. Returns nothing unless it
+/// selects pods of the pod's own namespace in a way that a SiblingRule can.
+std::optional<PodSelector> sibling_selector(const ObjectHeader& header, reader::Value term,
+                                            const OwnLabel& own_label);
+
+void read_spread_constraints(FieldReader& context, const ObjectHeader& header,
+                             const WrittenPod& pod, const OwnLabel& own_label, PodNeeds& needs);
+void read_spreading_annotation(FieldReader& context, const ObjectHeader& header,
+                               const WrittenPod& pod, PodNeeds& needs);
+
+}  // namespace tessera::ingest

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// SiblingRule: where a gang may be placed, given the domains of its siblings. These are the other
+// gangs and bound pods of its namespace that the rule selects (docs/guide/serving.md).
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "topology/nodes/labels.h"
+
+namespace tessera::core {
+
+/// Selectors can test these keys too. None of them is a valid key of a label.
+inline constexpr std::string_view kJobKey = "@job",  // Its value is "Kind/name".
+    kGangKey = "@gang",                              // Its value is Origin::display().
+    kClaimKey = "@claim";                            // Its value is Workload::claimed_domain.
+
+inline constexpr std::int64_t kWholeShare = 1'000'000'000;
+
+struct SiblingRule {
+  enum class Kind : std::uint8_t {
+    kShare,     // This is Kueue's spreading annotation.
+    kSkew,      // This is a topology spread constraint.
+    kApart,     // The gang avoids the domains of its siblings.
+    kTogether,  // The gang joins them.
+  };
+
+  Kind kind = Kind::kShare;
+  bool is_required = true;
+  topology::Symbol level = {};  // This is a node label.
+  std::vector<topology::LabelRequirement> selector = {};
+  std::int64_t share = 0;  // It is a part of kWholeShare.
+  // These four are the fields of a topology spread constraint.
+  std::int64_t max_skew = 0, min_domains = 0;
+  bool honors_affinity = true, honors_taints = false;
+  /// With kTogether, a gang without siblings prefers a domain with room for so many GPUs.
+  std::int64_t expected_gpus = 0;
+  std::vector<std::string> pod_sets = {};  // If it is empty, the rule binds all pod sets.
+
+  bool binds(std::string_view pod_set) const {
+    return pod_sets.empty() ||
+           std::find(pod_sets.begin(), pod_sets.end(), pod_set) != pod_sets.end();
+  }
+  friend bool operator==(const SiblingRule&, const SiblingRule&) = default;
+};
+
+/// What the rules of other gangs see of a gang or a bound pod. The texts are packed_labels().
+struct SiblingLabels {
+  struct Role {
+    std::string pod_set;
+    topology::AskedText labels;
+  };
+
+  topology::AskedText of_job = {};
+  topology::AskedText of_pods = {};
+  std::vector<Role> roles = {};  // These pod sets have other labels than `of_pods`.
+
+  bool empty() const { return of_job.empty() && of_pods.empty() && roles.empty(); }
+};
+
+}  // namespace tessera::core
