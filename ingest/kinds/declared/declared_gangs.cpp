@@ -9,6 +9,8 @@
 #include "ingest/fields/field_errors.h"
 #include "ingest/fields/shown_names.h"
 #include "ingest/kinds/declared/declared_trees.h"
+#include "ingest/kinds/declared/kueue_terms.h"
+#include "ingest/objects/job_parts.h"
 #include "topology/nodes/integer.h"
 #include "topology/text/wording.h"
 
@@ -29,6 +31,11 @@ class DeclaredGrouping {
       for (const PodObject* pod : in_.pods) classify(matcher, *pod);
     }
     check_size();
+    bool has_all_levels = true;
+    for (const auto& [gang, members] : members_)
+      has_all_levels =
+          take_kueue_levels(in_, members, *made_.trees[gang.first].shape) && has_all_levels;
+    if (has_all_levels) std::erase(in_.not_honoured, kKueueLevelsPhrase);
     if (!in_.findings.invalid.empty()) throw DeclaredFault(in_.findings.invalid[0]);
     for (auto& [gang, members] : members_)
       add_gang(made_.trees[gang.first], gang.second, std::move(members));
@@ -147,6 +154,8 @@ class DeclaredGrouping {
     gang.kind = &kDeclared;
     gang.declared = std::move(declared);
     gang.priority_class = tree.priority_class;
+    if (tree.gang.queue.empty() && !members.empty())
+      gang.header = &with_queue_label(in_, members[0].pod->header.label(kQueueLabel));
     gang.members = std::move(members);
     sort_members(gang.members);
   }

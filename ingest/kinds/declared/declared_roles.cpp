@@ -3,6 +3,8 @@
 
 #include "ingest/drafts/roles.h"
 #include "ingest/fields/field_errors.h"
+#include "ingest/kinds/declared/kueue_terms.h"
+#include "ingest/objects/job_parts.h"
 
 namespace tessera::ingest {
 namespace {
@@ -39,7 +41,7 @@ void add_declared_request(Scope& scope, const RequestRule& rule, topology::Amoun
 }  // namespace
 
 PodRole& add_declared_role(Scope& scope, const GroupRule& leaf, GangShape& shape,
-                           const std::string& name, std::int64_t count) {
+                           const std::string& name, std::int64_t count, bool may_name_queue) {
   Reading& in = scope.in;
   const Cursor at = declared_object(scope, leaf.pod_template, "pod template");
   if (!at && leaf.requests.empty())
@@ -50,6 +52,8 @@ PodRole& add_declared_role(Scope& scope, const GroupRule& leaf, GangShape& shape
   TemplateParts parts = is_spec ? TemplateParts{at["metadata"], at} : template_parts(in, at);
   if (const Cursor metadata = declared_object(scope, leaf.pod_metadata, "map of metadata"))
     parts.metadata = metadata;
+  if (may_name_queue)
+    in.header = &with_queue_label(in, parts.metadata.value["labels"][kQueueLabel].text());
   PodRole& role = add_role(in, shape, name, count, parts);
   ContainerResources main;
   for (const RequestRule& rule : leaf.requests)

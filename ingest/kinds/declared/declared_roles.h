@@ -12,6 +12,6 @@
 namespace tessera::ingest {
 
 PodRole& add_declared_role(Scope& scope, const GroupRule& leaf, GangShape& shape,
-                           const std::string& name, std::int64_t count);
+                           const std::string& name, std::int64_t count, bool may_name_queue);
 
 }  // namespace tessera::ingest

@@ -73,6 +73,7 @@ class TreeBuilder {
     shape_ = tree.shape = std::make_shared<GangShape>();
     // Pods say what is true. Templates stand for them until there are any.
     templated_ = in_.pods.empty() && has_templates(rule);
+    names_queue_ = !rule.queue.empty();
     if (!rule.subgroups.empty()) add_tests(scope_, rule.classifier, of_group_);
     if (!fill(rule, shape_->root)) return;
     claim(group_names_, rule, tree.gang.group);
@@ -172,6 +173,7 @@ class TreeBuilder {
     child.name = name_of(rule);
     if (!fill(rule, child)) return sources.resize(noted);
     claim(subgroup_names_, rule, child.name);
+    if (!rule.repeat.empty()) child.replica = child.name;
     for (std::size_t i = noted; i < sources.size(); ++i)
       sources[i].group.insert(0, child.name + (sources[i].group.empty() ? "" : "/"));
     parent.children.push_back(std::move(child));
@@ -254,7 +256,7 @@ class TreeBuilder {
 
   PodRole& role_of(const GroupRule& rule, const std::string& name, std::int64_t count) {
     if (!templated_) return add_given_role(*shape_, name);
-    return add_declared_role(scope_, rule, *shape_, name, count);
+    return add_declared_role(scope_, rule, *shape_, name, count, !names_queue_);
   }
 
   void cut(const GroupRule& rule, PodRole& role, GroupDraft& leaf) {
@@ -299,7 +301,7 @@ class TreeBuilder {
   SharedShape shape_;
   Names subgroup_names_;
   Classifier of_group_;
-  bool templated_ = false;
+  bool templated_ = false, names_queue_ = false;
 };
 
 }  // namespace
