@@ -35,4 +35,10 @@ std::string absent_owner(const ObjectHeader& pod) {
   return annotated.empty() ? annotated : "workload/" + annotated;
 }
 
+std::string lone_pods_warning(const std::string& kind) {
+  return "its pods request GPUs and are placed one by one, so they may start in different racks or "
+         "not all at once: to make them a gang, add a ResourceInterface for " +
+         kind;
+}
+
 }  // namespace tessera::ingest

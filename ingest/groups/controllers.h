@@ -24,4 +24,7 @@ std::string owner_text(const ObjectHeader::Owner& owner);
 /// DaemonSet, a ReplicaSet or a Node (a static pod): it runs beside workloads.
 std::string absent_owner(const ObjectHeader& pod);
 
+/// Returns the warning about an owner of several pods with GPUs, whose kind has no rule.
+std::string lone_pods_warning(const std::string& kind);
+
 }  // namespace tessera::ingest

@@ -219,6 +219,13 @@ void Grouper::default_rule(Reading& in) const {
     return kind != nullptr &&
            !(kind->building_block && (input_.settings.kai_cluster() || in.kind != nullptr));
   });
+  const auto is_lone_gpu_pod = [](const PodObject* pod) {
+    return pod->record.node.empty() && pod->record.request.get(topology::gpu_resource()) > 0 &&
+           pod->pod_group.empty() && !pod->header.labels.contains(kPodGroupNameLabel);
+  };
+  const bool is_unread = in.kind == nullptr && !in.kai() && !hides && !has_documents_;
+  if (is_unread && std::count_if(in.pods.begin(), in.pods.end(), is_lone_gpu_pod) > 1)
+    context_.warning(*in.header, {}, "", lone_pods_warning(in.header->kind));
   if (!in.kai() || in.pods.empty() || hides || has_documents_) return in.hand_off();
   add_gang_of_pods(in, in.pods, 1);
 }

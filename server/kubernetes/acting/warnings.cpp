@@ -2,6 +2,7 @@
 #include "server/kubernetes/acting/warnings.h"
 
 #include "actors/planner/evaluation/sharing.h"
+#include "ingest/groups/controllers.h"
 #include "model/delegation.h"
 
 namespace tessera::kubernetes {
@@ -11,6 +12,7 @@ std::vector<Event> Warnings::check(const std::shared_ptr<const core::Inventory>&
   definitions_ = definitions;
   std::vector<Event> all;
   add_pods_without_gang(all);
+  add_lone_pods(all);
   add_unsuspended_jobs(all);
   add_delegation_risks(all);
   const auto before = std::exchange(sent_, {});
@@ -28,6 +30,21 @@ void Warnings::add_pods_without_gang(std::vector<Event>& all) const {
                    "Gated",
                    "the pod belongs to no gang: Tessera cannot read its owner or its pod group, or "
                    "has not seen it"});
+  }
+}
+
+void Warnings::add_lone_pods(std::vector<Event>& all) const {
+  std::unordered_map<std::string_view, int> pods_of_owner;
+  for (const auto& [key, gang] : gangs_) {
+    const core::Workload& workload = *gang->workload;
+    if (!gang->managed || workload.origin.kind != "Pod" || workload.total_gpus() == 0) continue;
+    const Pod* pod = mirror_.pod({workload.namespace_name, workload.origin.name});
+    if (pod == nullptr || !pod->unread_owner || pod->terminating) continue;
+    const core::Origin& owner = *pod->unread_owner;
+    const int pods = ++pods_of_owner[owner.uid];
+    if (pods == 2)
+      all.push_back({workload.namespace_name, owner, "ManifestWarning",
+                     ingest::lone_pods_warning(owner.kind)});
   }
 }
 

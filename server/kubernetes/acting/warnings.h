@@ -25,6 +25,7 @@ class Warnings {
 
  private:
   void add_pods_without_gang(std::vector<Event>& all) const;
+  void add_lone_pods(std::vector<Event>& all) const;
   void add_unsuspended_jobs(std::vector<Event>& all);
   void add_delegation_risks(std::vector<Event>& all);
 

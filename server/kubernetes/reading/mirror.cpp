@@ -532,8 +532,14 @@ void Mirror::feed_pod(Pod& pod, Value object, std::optional<live::Manifest>& for
         foreign_copy && pod.gang.empty() ? *std::move(foreign_copy) : trimmed_pod(pod, object, how),
         Feed::Urgency::kSoon);
   how.scheduled = "true";
-  how.keeps_owners =
-      !has_unknown_controller(object) && is_made_by_its_owner(pod_resource(), object);
+  const bool has_known_owner = !has_unknown_controller(object);
+  how.keeps_owners = has_known_owner && is_made_by_its_owner(pod_resource(), object);
+  if (const Value owner = object["metadata"]["ownerReferences"].first();
+      owner && !has_known_owner) {
+    const auto text = [&](const char* name) { return std::string(owner[name].text()); };
+    pod.unread_owner = std::make_shared<core::Origin>(
+        core::Origin{text("apiVersion"), text("kind"), text("name"), text("uid")});
+  }
   if (!pod.abandoned && !pod.is_left_behind &&
       !stand_ins_.contains(Name{pod.name.namespace_name, pod.record}.key()))
     std::tie(how.cluster_queue, how.flavors) =
