@@ -274,6 +274,12 @@ std::int64_t size_by_pods(PodSpan pods) {
       0, parse_go_int32(newest->annotation(std::string(kLwsPrefix) + "size")).value_or(0));
 }
 
+bool has_leader(PodSpan pods) {
+  return std::any_of(pods.begin(), pods.end(), [](const PodObject* pod) {
+    return pod->header.label(kWorkerIndex) == "0" && !pod->header.deleted;
+  });
+}
+
 void read_leader_worker_set(Reading& in) {
   const Cursor spec = in.root.map("spec");
   spec.text("startupPolicy", {"LeaderCreated", "LeaderReady"});
@@ -300,11 +306,22 @@ void read_leader_worker_set(Reading& in) {
   const std::int64_t ready = in.pods.empty() ? lws_counts(in.root.value).ready : 0;
   in.context.reads_ready_count = in.context.reads_ready_count || in.pods.empty();
   const ReplicaRange only = in.context.only_replicas;
+  const bool has_random_names = spec.text("groupIdentity", {"Ordinal", "Hash"}) == "Hash";
+  if (has_random_names) {
+    const auto runs = [](const auto& each) { return has_leader(each.second); };
+    replicas = in.is_scheduled() || in.context.expects_pods
+                   ? 0
+                   : replicas - std::count_if(groups.begin(), groups.end(), runs);
+  }
   for (std::int64_t i = only.begin; i < std::min(replicas, only.end); ++i) {
     const auto pods = groups.extract(std::to_string(i));
     add(std::to_string(i), pods ? PodSpan(pods.mapped()) : PodSpan()).progress.running = i < ready;
   }
-  for (const auto& [index, pods] : groups) add(index, pods);
+  for (const auto& [index, pods] : groups) {
+    GangDraft& gang = add(index, pods);
+    gang.has_random_name = has_random_names;
+    gang.is_ending = has_random_names && !has_leader(pods);
+  }
 }
 
 std::string lws_pod_name(const core::Origin& origin, const solver::PodSet& pods,
@@ -324,7 +341,7 @@ void register_leader_worker_set(WorkloadKinds& kinds) {
           leaderTemplate{@podTemplate} persistentVolumeClaimRetentionPolicy restartPolicy size
           subGroupPolicy{subGroupPolicyType subGroupSize type} volumeClaimTemplates
           workerTemplate{@podTemplate}}
-        networkConfig{subdomainPolicy} replicas rolloutStrategy startupPolicy})",
+        groupIdentity networkConfig{subdomainPolicy} replicas rolloutStrategy startupPolicy})",
                    .read = read_leader_worker_set,
                    .index_label = kWorkerIndex,
                    .named_by =

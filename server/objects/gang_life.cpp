@@ -223,6 +223,22 @@ void succeed(core::WorkloadState& slice, core::WorkloadState& replaced, std::int
   replaced.replaced = true;
 }
 
+void inherit(core::WorkloadState& heir, const core::WorkloadState& ending, std::int64_t now) {
+  begin_transition("inherit", heir, {Phase::kWaiting});
+  heir.in_repair = ending.in_repair;
+  heir.requeues = ending.requeues;
+  heir.requeue_at = ending.requeue_at;
+  if (ending.phase() != Phase::kAdmitted) return;
+  hold(heir, ending.admission);
+  forget_reason(heir);
+  heir.cluster_queue = ending.cluster_queue;
+  heir.checks = ending.checks;
+  heir.broken = ending.broken;
+  heir.lost_since = ending.lost_since;
+  heir.since = now;
+  heir.facts.never_preempts = false;
+}
+
 void grow(core::WorkloadState& gang, const core::Admission& added) {
   begin_transition("grow", gang, {Phase::kAdmitted, Phase::kShedding});
   hold_planned(gang, std::make_shared<core::Admission>(core::merged(*gang.admission, added)));

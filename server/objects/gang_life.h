@@ -33,6 +33,8 @@ void adopt(core::WorkloadState& gang, const core::GangOrder& record, std::int64_
 void take_back(core::WorkloadState& gang, const core::TakeBack& order, std::int64_t now);
 /// The workload slice gets what the other gang holds, and that one finishes.
 void succeed(core::WorkloadState& slice, core::WorkloadState& replaced, std::int64_t now);
+/// The new gang replaces one that a controller is ending, and gets its nodes and its repair.
+void inherit(core::WorkloadState& heir, const core::WorkloadState& ending, std::int64_t now);
 
 // These change an admission.
 

@@ -13,6 +13,7 @@
 #include "model/codec/record_text.h"
 #include "server/objects/gang_life.h"
 #include "server/objects/gang_size.h"
+#include "server/objects/replaced_groups.h"
 #include "server/objects/resizing.h"
 
 namespace tessera::live {
@@ -480,10 +481,14 @@ void ObjectStore::read_family(const Family& family) {
   for (const std::string& name : linked->asked_classes)
     asked_classes_.set(core::text_hash(name) % asked_classes_.size());
   if (!only_managed_) list_bound_members(family, *linked);
+  const std::size_t read_gangs = linked->gangs.size();
+  const auto replaced =
+      only_managed_ ? take_replaced_groups(gangs_, *linked) : std::vector<ReplacedGroup>();
   std::vector<std::string> keys;
   Names names = end_gangs(family, *linked, keys);
   const std::vector<std::string> unread = keys;
-  bool as_loaded = keys.empty();  // the pods of `linked` name the right gangs
+  bool as_loaded = keys.empty() &&
+                   linked->gangs.size() == read_gangs;  // the pods of `linked` name the right gangs
   std::stable_partition(linked->gangs.begin(), linked->gangs.end(),
                         [](const auto& each) { return each.stored; });
   Names renamed;
@@ -494,6 +499,7 @@ void ObjectStore::read_family(const Family& family) {
     if (key != loaded_key) renamed[loaded_key] = key;
     as_loaded = as_loaded && key == loaded_key && !gangs_.find(key)->admission;
   }
+  for (const auto& [heir, gang] : replaced) inherit(gangs_.edit(names.at(heir)), gang, now_);
   if (!as_loaded && !linked->pods.empty()) linked->pods = pods_of(family, keys, names).pods;
   take_pods(family, linked->pods);
   take_seats(std::move(linked->seats), renamed);
