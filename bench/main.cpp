@@ -22,6 +22,7 @@ int main(int argc, char** argv) {
   }
   tessera::bench::add_engine_rows(100'000);
   tessera::bench::add_replacement_rows(100'000);
+  tessera::bench::add_sibling_rows(100'000);
   tessera::bench::add_preemption_rows();
   tessera::bench::add_backfill_rows();
   tessera::bench::add_fair_use_rows(100'000);

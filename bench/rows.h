@@ -40,6 +40,8 @@ void add_tree_rows(std::uint32_t nodes);
 void add_engine_rows(std::uint32_t nodes);
 /// Adds the rows of a rack that fails under running gangs.
 void add_replacement_rows(std::uint32_t nodes);
+/// Adds the rows of a replica that is spread among its siblings.
+void add_sibling_rows(std::uint32_t nodes);
 /// Adds the rows of preemption and fair sharing.
 void add_preemption_rows();
 /// Adds the rows of reservations.

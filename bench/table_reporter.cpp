@@ -171,6 +171,11 @@ std::string TableReporter::verdict(const Row& row, std::string& text) const {
            formatted("<= %.1f of", target->of_preemption) + " " + digits(ordinary->p50));
     }
   }
+  const Row* unruled = target->of_no_rule > 0 ? find(row.name, row.nodes, "no rule") : nullptr;
+  if (unruled != nullptr && row.state != unruled->state) {
+    hold(row.p50, target->of_no_rule * unruled->p50,
+         formatted("<= %.1f of", target->of_no_rule) + " " + digits(unruled->p50));
+  }
   if (over <= 0) return "";
   return over <= 1 ? "ok" : "x" + digits(over) + " over";
 }

@@ -58,6 +58,7 @@ constexpr TargetRow kTargets[] = {
     {"BM_EngineOthers", 100'000, "disturbed", {.disturbed = 2}},
     {"BM_EngineOthers", 100'000, "hard", {.disturbed = 2}},
     {"BM_LostRack", 100'000, "", {1'000, 0, 0}},
+    {"BM_Replica", 100'000, "", {.of_no_rule = 2}},
     {"BM_Preemption", 1'000, "", {2'000, 0, 0}},
     {"BM_Preemption", 100'000, "200 pods", {3'000, 0, 0}},
     {"BM_Preemption", 100'000, "2,000 pods", {10'000, 0, 0}},

@@ -22,6 +22,8 @@ struct Target {
   double disturbed = 0;
   /// p50 is at most so many times the p50 of the row of BM_Preemption with the same state.
   double of_preemption = 0;
+  /// p50 is at most so many times the p50 of the same row with state `no rule`.
+  double of_no_rule = 0;
 };
 
 std::optional<Target> target_of(std::string_view name, std::uint32_t nodes, std::string_view state);
