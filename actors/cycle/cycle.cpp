@@ -390,7 +390,7 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
   if (take_preemptions(plan, router_, record)) rounds_.note_move();
   for (const Admitted& each : plan.admitted) router_.follow_base(each.gang, record);
   router_.follow_replacements(record);
-  spare_needless_victims(router_, record);
+  spare_needless_victims(plan, router_, record);
   if (pauses && !router_.promises().state().evicting.empty()) held_ = true;
   router_.tracks().wake_for_freed();
 }

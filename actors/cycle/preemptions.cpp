@@ -74,7 +74,16 @@ bool take_preemptions(const Plan& plan, GangRouter& router, CycleRecord& record)
   return has_victims;
 }
 
-void spare_needless_victims(GangRouter& router, CycleRecord& record) {
+void spare_needless_victims(const Plan& plan, GangRouter& router, CycleRecord& record) {
+  for (const Admitted& each : plan.admitted)
+    router.promises().confirm_evicted_siblings(*each.workload);
+  for (const RefusedWorkload& each : plan.refused) {
+    if (each.preemption) router.promises().confirm_evicted_siblings(*each.workload);
+  }
+  for (const Replacement& each : record.replacements) {
+    const Gang* moved = each.admission ? router.gangs().find(each.gang) : nullptr;
+    if (moved != nullptr) router.promises().confirm_evicted_siblings(*moved->workload);
+  }
   while (const auto victim = router.promises().cancel_needless_eviction()) {
     const auto& [id, before] = *victim;
     LifeStep step = router.gangs().spare(id, before);

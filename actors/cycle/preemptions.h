@@ -14,7 +14,7 @@ std::vector<GangId> take_promised_turns(Plan& plan, Promises& promises);
 /// a new victim.
 bool take_preemptions(const Plan& plan, GangRouter& router, CycleRecord& record);
 /// After a withdrawal, a preemptor may start without its victims, or no longer run and grow.
-void spare_needless_victims(GangRouter& router, CycleRecord& record);
+void spare_needless_victims(const Plan& plan, GangRouter& router, CycleRecord& record);
 /// If the gang was losing pods to a preemptor, it holds only the others from now on.
 void end_shedding(GangId id, GangRouter& router, CycleRecord& record);
 

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "model/siblings.h"
+
 namespace tessera::core {
 
 std::shared_ptr<const PreemptionState> Promises::share() {
@@ -40,6 +42,19 @@ void Promises::end_eviction(GangId victim) {
   if (!state_->evicting.contains(victim)) return;
   edit().evicting.erase(victim);
   edit().shedding.erase(victim);
+}
+
+void Promises::confirm_evicted_siblings(const Workload& gang) {
+  for (const SiblingRule& rule : gang.sibling_rules) {
+    std::erase_if(unconfirmed_, [&](const auto& each) {
+      const Workload& victim = *each.second.workload;
+      const auto is_selected = [&](const solver::PodSet& pods) {
+        return selected_pods(rule, victim, pods, 1) > 0;
+      };
+      return rule.is_required && victim.namespace_name == gang.namespace_name &&
+             std::any_of(victim.gang.pod_sets.begin(), victim.gang.pod_sets.end(), is_selected);
+    });
+  }
 }
 
 std::optional<std::pair<GangId, Gang>> Promises::cancel_needless_eviction() {

@@ -43,6 +43,8 @@ class Promises {
   /// An eviction can be cancelled until it is confirmed. `before` is the victim as it was.
   void allow_cancelling(GangId victim, Gang before) { unconfirmed_[victim] = std::move(before); }
   void confirm_eviction(GangId victim) { unconfirmed_.erase(victim); }
+  /// The gang was placed as if these siblings were gone, so they must not come back.
+  void confirm_evicted_siblings(const Workload& gang);
   void confirm_evictions() { unconfirmed_.clear(); }
   /// Ends one unconfirmed eviction that its preemptor no longer waits for, and returns the victim.
   /// Other promises that counted on its room lapse in their next turn, unless they can start.
