@@ -29,9 +29,8 @@ inline constexpr const char* kPeersPhrase = "pod affinity to the pods of other g
 inline constexpr const char
     *kSpreadRefusal =
         "spec.topologySpreadConstraints: DoNotSchedule must select exactly one pod of each gang, "
-        "such "
-        "as its leader, or be over kubernetes.io/hostname and select the pod itself. To spread the "
-        "pods of one gang, use the annotations "
+        "such as its leader, or be over kubernetes.io/hostname and select the pod itself. To "
+        "spread the pods of one gang, use the annotations "
         "kueue.x-k8s.io/podset-slice-required-topology and kueue.x-k8s.io/podset-slice-size",
     *kAntiAffinityRefusal =
         "spec.affinity.podAntiAffinity: the pods of a gang can avoid each other only by "

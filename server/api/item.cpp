@@ -114,6 +114,15 @@ void add_server_status(const WorkloadState& gang, AssignmentVersion version, Jso
     status["requeueState"]["requeueAt"] = ingest::timestamp_text(gang.requeue_at);
 }
 
+/// The connector turns an anti-affinity to running pods into node affinity, before any rule counts.
+bool is_repelled_by_siblings(const WorkloadState& gang) {
+  const std::vector<core::SiblingRule>& rules = gang.workload->sibling_rules;
+  return gang.facts.obstacle == core::Reason::kAffinity &&
+         std::any_of(rules.begin(), rules.end(), [](const core::SiblingRule& each) {
+           return each.kind == core::SiblingRule::Kind::kApart;
+         });
+}
+
 }  // namespace
 
 core::Reason recorded_reason(const WorkloadState& gang) {
@@ -121,6 +130,7 @@ core::Reason recorded_reason(const WorkloadState& gang) {
   if (!gang.waits() || gang.deactivated || gang.reason == kNone || gang.reason == kInvalid)
     return gang.reason;
   if (gang.facts.awaits_pods) return kMinMembers;
+  if (gang.reason == kAffinity && is_repelled_by_siblings(gang)) return kSpread;
   return gang.facts.obstacle == kInvalid ? kInvalid : gang.reason;
 }
 

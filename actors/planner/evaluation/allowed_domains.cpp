@@ -36,6 +36,22 @@ bool has_untolerated_taint(const PlanContext& context, const topology::NodeRecor
   });
 }
 
+/// Returns the value of the level's display label, as tables show it.
+std::string shown_name(const PlanContext& context, Symbol level, Symbol domain) {
+  ClusterCache& cache = *context.worlds;
+  for (const topology::TopologySpec& topology : context.definitions->inventory->topologies) {
+    for (const topology::TopologyLevel& each : topology.levels) {
+      if (each.label != level || each.display.empty()) continue;
+      const LabelDomains::ByDomain& nodes = *cache.label_domains().of(level, cache.nodes());
+      const auto own = nodes.find(domain);
+      if (own == nodes.end()) continue;
+      const topology::NodeRecord& node = cache.nodes()[topology::index(own->second[0])];
+      return node.labels.find(topology::AskedText(each.display)).value_or(domain).str();
+    }
+  }
+  return domain.str();
+}
+
 /// Returns the next higher count of a domain, or `most` if there is none.
 std::int64_t next_count(const DomainCounts& siblings, std::int64_t most) {
   std::int64_t next = INT64_MAX;
@@ -268,7 +284,8 @@ std::vector<SiblingCensus> AllowedDomains::census() const {
     SiblingCensus& census =
         all.emplace_back(SiblingCensus{rule_text(*each.rule), each.rule->is_required});
     for (const auto& [domain, count] : each.siblings.entries())
-      census.domains.push_back({domain.str(), count, joins || count <= each.most});
+      census.domains.push_back(
+          {shown_name(context_, each.rule->level, domain), count, joins || count <= each.most});
     std::sort(census.domains.begin(), census.domains.end(),
               [](const auto& a, const auto& b) { return a.name < b.name; });
   }
@@ -284,7 +301,7 @@ std::pair<Reason, std::string> AllowedDomains::obstacle() const {
     if (!joins) reason = Reason::kSpread;
     std::vector<std::string> names;
     for (const Symbol domain : DomainNames(domains.begin(), domains.end())) {
-      if (names.size() < kMostNames) names.push_back(domain.str());
+      if (names.size() < kMostNames) names.push_back(shown_name(context_, rule->level, domain));
     }
     if (domains.size() > kMostNames)
       names.push_back("and " + std::to_string(domains.size() - kMostNames) + " more");
