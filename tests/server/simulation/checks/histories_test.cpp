@@ -78,6 +78,11 @@ TEST(Histories, OfResubmittedJobsKeepTheGuarantees) {
   play_histories([](std::uint64_t seed) { return run_chain_history(seed); }, 2);
 }
 
+TEST(Histories, OfASpreadServiceKeepTheGuarantees) {
+  play_histories([](std::uint64_t seed) { return run_spread_history(seed); }, 3);
+  EXPECT_THAT(run_spread_history(1, false).violation, testing::HasSubstr("beside its sibling"));
+}
+
 TEST(Histories, OfDelegatedQueuesReachTheHardCases) {
   std::set<std::string> missing = {"Preempted to accommodate", "could not be replaced",
                                    "another scheduler admitted", "force=true 409", "/binding 201"};
