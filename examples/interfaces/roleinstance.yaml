@@ -1,4 +1,4 @@
-# A RoleInstance is one replica of a role of a RoleBasedGroup. Its pods start together
+# A RoleInstance is one replica of a role of a RoleBasedGroup. Its pods start together in one rack
 # (docs/guide/serving.md).
 apiVersion: kai.scheduler/v1
 kind: ResourceInterface
@@ -9,6 +9,7 @@ spec:
   gangScheduling:
     podGroups:
     - name: replica
+      required: rack
       subgroups:
       - foreach: .spec.components[] as $part
         componentName: $part.name

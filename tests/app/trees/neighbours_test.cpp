@@ -194,8 +194,8 @@ TEST(ScaledGangs, WaitWhileTheirBaseGangDoes) {
   EXPECT_THAT(out, Not(HasSubstr("gated")));
 }
 
-TEST(ScaledGangs, MayLeaveTheRackOfTheirSetAndAreNamed) {
-  EXPECT_THAT((TreeScene{{2, 4}, clique_set(1, "topologyConstraint: {packDomain: rack}")}
+TEST(ScaledGangs, MayLeaveThePreferredRackOfTheirSetAndAreNamed) {
+  EXPECT_THAT((TreeScene{{2, 4}, clique_set(1, "topologyConstraint: {pack: {preferred: rack}}")}
                    .run({"schedule"})
                    .err),
               HasSubstr("spec.template.topologyConstraint across gangs"));
