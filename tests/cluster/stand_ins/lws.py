@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """LeaderWorkerSet."""
 
+import uuid
+
 from cluster_case import LWS, name_of
 from harness.manifests import child, is_running
 
-from .objects import by_name, ensure, owned, stop, with_metadata
+from .objects import by_name, ensure, is_live, label, owned, stop, with_metadata
 
 LWS_KEY = "leaderworkerset.sigs.k8s.io/"
 _revisions = {}  # by the uid of the set and the group
@@ -15,17 +17,53 @@ def reconcile_leader_worker_sets(api, namespace):
 
     Workers are created only once their leader runs, as with startupPolicy LeaderReady. That is the
     hardest order for a gang scheduler. The pods are created here, because they need the labels that
-    LWS's webhook adds. A group keeps its first revision, as it does below a partition, and restarts
-    as a whole when it loses a pod.
+    LWS's webhook adds. A group keeps its first revision, as it does below a partition, unless
+    the set has a rolloutStrategy. It restarts as a whole when it loses a pod.
     """
     for newest in by_name(api, LWS, "LeaderWorkerSet", namespace).values():
         groups = newest["spec"]["replicas"]
         leaders = ensure(api, stateful_set(newest, newest, groups, {LWS_KEY + "worker-index": "0"}))
-        for group in range(groups):
+        if "rolloutStrategy" in newest["spec"]:
+            groups = roll(api, newest, leaders)
+        has_random_keys = newest["spec"].get("groupIdentity") == "Hash"
+        for group in random_keys(api, newest) if has_random_keys else range(groups):
             lws = _revisions.setdefault((newest["metadata"]["uid"], group), newest)
             leader = ensure(api, lws_pod(lws, leaders, group, 0))
             if is_running(leader):
                 reconcile_workers(api, lws, leader, group)
+
+
+def pods_of(api, lws):
+    pods = by_name(api, "v1", "Pod", lws["metadata"]["namespace"]).values()
+    return [pod for pod in pods if label(pod, LWS_KEY + "name") == name_of(lws)]
+
+
+def roll(api, lws, leaders):
+    """Updates one group at a time beside the surge. Returns how many groups should exist."""
+    spec, uid = lws["spec"], lws["metadata"]["uid"]
+    count, pods = spec["replicas"], pods_of(api, lws)
+    with_surge = count + spec["rolloutStrategy"]["rollingUpdateConfiguration"]["maxSurge"]
+    old = [n for n in range(count) if _revisions.get((uid, n), lws)["spec"] != spec]
+    running = sum(map(is_running, pods))
+    is_steady = running == len(pods) == with_surge * spec["leaderWorkerTemplate"]["size"]
+    own = owned(api, leaders)
+    surge = [own[name] for name in own if int(name.rpartition("-")[2]) >= count]
+    if is_steady and old:
+        _revisions[uid, old[-1]] = lws
+        stop(api, [own[f"{name_of(lws)}-{old[-1]}"]])
+    elif is_steady:
+        stop(api, surge)
+    groups = with_surge if old or any(map(is_running, surge)) and not is_steady else count
+    api.patch(leaders, {"spec": {"replicas": groups}})
+    return groups
+
+
+def random_keys(api, lws):
+    """A group gets a new key as soon as its leader is being deleted."""
+    pods = filter(is_live, pods_of(api, lws))
+    leaders = [pod for pod in pods if label(pod, LWS_KEY + "worker-index") == "0"]
+    keys = [label(pod, LWS_KEY + "group-index") for pod in leaders]
+    return keys + ["k" + uuid.uuid4().hex[:7] for _ in range(len(keys), lws["spec"]["replicas"])]
 
 
 def reconcile_workers(api, lws, leader, group):
