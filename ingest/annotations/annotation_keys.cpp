@@ -175,9 +175,11 @@ void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header
     const bool is_of_pods = is_in(v.key(), kTopologyKeys) || v.key() == annotation::kBalance ||
                             v.key() == annotation::kSafeToForce;
     const auto repeats_it = [&](reader::Value each) {
-      return static_cast<bool>(each["annotations"][v.key()]);
+      return each["annotations"][v.key()].text() == v.text();
     };
-    if (!is_of_pods || std::any_of(templates.begin(), templates.end(), repeats_it)) continue;
+    if (!is_of_pods ||
+        (!v.text().empty() && std::all_of(templates.begin(), templates.end(), repeats_it)))
+      continue;
     const bool is_required = v.key() == annotation::kRequired;
     const bool means_all_roles =
         templates.size() > 1 && (is_required || v.key() == annotation::kPreferred);

@@ -68,8 +68,8 @@ inline constexpr std::string_view kSchedulingGate = "tessera.dev/gang";
 bool is_topology_annotated(const TextMap& annotations);
 
 /// Warns of topology annotations that have no effect in `metadata` (at `path`), and says where they
-/// belong: `template_path` ("spec.template.metadata"). It passes over those that one of
-/// `templates`, the metadata of the roles, has too.
+/// belong: `template_path` ("spec.template.metadata"). It passes over those that all of
+/// `templates`, the metadata of the roles, have with the same value.
 void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header,
                                 reader::Value metadata, const std::string& path,
                                 const std::string& template_path,
