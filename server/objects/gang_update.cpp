@@ -175,6 +175,16 @@ bool has_same_pod_sets(const core::Workload& a, const core::Workload& b) {
                     [](const auto& x, const auto& y) { return x.name == y.name; });
 }
 
+/// Versions up to 0.9 stored no labels. Their absence alone must not change a stored gang.
+bool is_unchanged(const core::Workload& old, const core::Workload& read, Cause cause) {
+  const bool ignores_labels =
+      old.labels.empty() && !read.labels.empty() && !cause.changed && !cause.has_connector;
+  if (!ignores_labels) return core::text_of_value(old) == core::text_of_value(read);
+  core::Workload unlabeled = read;
+  unlabeled.labels = {};
+  return core::text_of_value(old) == core::text_of_value(unlabeled);
+}
+
 /// A gang that asks for something else forgets what its old request has caused.
 void start_afresh(core::WorkloadState& gang, const core::Workload& asked, Cause cause) {
   set_promise(gang, nullptr);
@@ -267,7 +277,7 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   if (expects_pods && !gang.admission && (!old || toggled)) gang.facts.never_preempts = true;
   set_unqueued(gang, runs);
   gang.source = std::move(read.source);
-  if (old && !toggled && core::text_of_value(*old) == core::text_of_value(workload))
+  if (old && !toggled && is_unchanged(*old, workload, cause))
     return moved || (gang.stored && cause.changed);
   const bool asks_anew =
       old && (old->active != workload.active || !fixed_field_that_differs(*old, workload).empty());
