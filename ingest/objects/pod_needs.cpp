@@ -34,8 +34,10 @@ class NeedsReader {
     for (const char* list : {"containers", "initContainers"}) read_ports(list);
     read_terms("podAffinity", false);
     read_terms("podAntiAffinity", true);
-    read_spread_constraints(context_, header_, pod_, own_labels(), needs_);
-    read_spreading_annotation(context_, header_, pod_, needs_);
+    needs_.other_spread =
+        !read_spread_constraints(context_, header_, pod_, own_labels(), needs_.sibling_rules);
+    needs_.spreading_fault =
+        read_spreading_annotation(context_, header_, pod_, needs_.sibling_rules);
     return std::move(needs_);
   }
 

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "ingest/fields/field_reader.h"
+#include "ingest/objects/written_pod.h"
 #include "model/sibling_rule.h"
 
 namespace tessera::ingest {
@@ -72,13 +73,6 @@ struct PodNeeds {
 
   /// Equal for equal needs. Empty if there are none.
   std::string key() const;
-};
-
-/// The two halves of a pod template or of a Pod, with their field paths.
-struct WrittenPod {
-  reader::Value metadata, spec;
-  const std::string &metadata_path, &spec_path;
-  std::string_view role = {};  // of a template: the name that its controller puts into a label
 };
 
 /// `header` is of the pod, or of the object that holds the template.

@@ -175,11 +175,13 @@ std::optional<PodSelector> sibling_selector(const ObjectHeader& header, Value te
   return selector;
 }
 
-void read_spread_constraints(FieldReader& context, const ObjectHeader& header,
-                             const WrittenPod& pod, const OwnLabel& own_label, PodNeeds& needs) {
+bool read_spread_constraints(FieldReader& context, const ObjectHeader& header,
+                             const WrittenPod& pod, const OwnLabel& own_label,
+                             std::vector<SiblingRule>& rules) {
   constexpr const char* kField = "topologySpreadConstraints";
   const Value list = pod.spec[kField];
-  if (list.size() == 0 || !context.few_enough(header, list, kField, pod.spec_path)) return;
+  if (list.size() == 0 || !context.few_enough(header, list, kField, pod.spec_path)) return true;
+  bool has_all = true;
   std::size_t number = 0;
   for (Value each = list.first(); each; each = each.next()) {
     const std::string path = item(pod.spec_path + "." + kField, number++);
@@ -193,7 +195,7 @@ void read_spread_constraints(FieldReader& context, const ObjectHeader& header,
             ? context.asked_name(header, each["topologyKey"], path + ".topologyKey", key)
             : std::nullopt;
     if (!level || !selector) {
-      needs.other_spread = true;
+      has_all = false;
       continue;
     }
     rule.level = *level;
@@ -201,25 +203,28 @@ void read_spread_constraints(FieldReader& context, const ObjectHeader& header,
     rule.min_domains = each["minDomains"].integer().value_or(0);
     rule.honors_affinity = each["nodeAffinityPolicy"].text() != "Ignore";
     rule.honors_taints = each["nodeTaintsPolicy"].text() == "Honor";
-    needs.sibling_rules.push_back(std::move(rule));
+    rules.push_back(std::move(rule));
   }
+  return has_all;
 }
 
-void read_spreading_annotation(FieldReader& context, const ObjectHeader& header,
-                               const WrittenPod& pod, PodNeeds& needs) {
+std::optional<Error> read_spreading_annotation(FieldReader& context, const ObjectHeader& header,
+                                               const WrittenPod& pod,
+                                               std::vector<SiblingRule>& rules) {
   const Value written = pod.metadata["annotations"][annotation::kSpreading];
-  if (!written) return;
+  if (!written) return std::nullopt;
   const std::string field = member(pod.metadata_path + ".annotations", annotation::kSpreading);
   const auto level_of = [&](const std::string& key) {
     return context.asked_name(header, written, field, key);
   };
   try {
     for (SiblingRule& rule : SpreadingReader::read(written.text(), level_of))
-      needs.sibling_rules.push_back(std::move(rule));
+      rules.push_back(std::move(rule));
   } catch (SpreadingReader::Fault& fault) {
-    needs.spreading_fault = {ErrorCode::kConflict, std::move(fault.message),
-                             context.where(header, written, field)};
+    return Error{ErrorCode::kConflict, std::move(fault.message),
+                 context.where(header, written, field)};
   }
+  return std::nullopt;
 }
 
 }  // namespace tessera::ingest

@@ -8,7 +8,9 @@
 
 #include <functional>
 
-#include "ingest/objects/pod_needs.h"
+#include "ingest/fields/field_reader.h"
+#include "ingest/objects/written_pod.h"
+#include "model/sibling_rule.h"
 
 namespace tessera::ingest {
 
@@ -24,9 +26,13 @@ using OwnLabel = std::function<std::optional<std::string>(std::string_view key)>
 std::optional<PodSelector> sibling_selector(const ObjectHeader& header, reader::Value term,
                                             const OwnLabel& own_label);
 
-void read_spread_constraints(FieldReader& context, const ObjectHeader& header,
-                             const WrittenPod& pod, const OwnLabel& own_label, PodNeeds& needs);
-void read_spreading_annotation(FieldReader& context, const ObjectHeader& header,
-                               const WrittenPod& pod, PodNeeds& needs);
+/// Adds the constraints to `rules`. Returns false if some constraint can be no such rule.
+bool read_spread_constraints(FieldReader& context, const ObjectHeader& header,
+                             const WrittenPod& pod, const OwnLabel& own_label,
+                             std::vector<core::SiblingRule>& rules);
+/// Adds the rules of the annotation to `rules`, or returns what is wrong with it.
+std::optional<Error> read_spreading_annotation(FieldReader& context, const ObjectHeader& header,
+                                               const WrittenPod& pod,
+                                               std::vector<core::SiblingRule>& rules);
 
 }  // namespace tessera::ingest

@@ -113,7 +113,9 @@ class Sets(ServingCase):
         self.gang(backlog, "Waiting", "TopologyFit")
 
         lost = [pod for pod in old if rack_of(pod) == rack_of(old[0])]
-        leader, worker = sorted(lost, key=lambda x: x["metadata"]["labels"][LWS_KEY + "worker-index"])
+        leader, worker = sorted(
+            lost, key=lambda x: x["metadata"]["labels"][LWS_KEY + "worker-index"]
+        )
         # A real leader takes some time to end, and is replaced in the meantime.
         self.api.patch(leader, {"metadata": {"finalizers": ["example.com/slow"]}})
         self.api.delete(path_of(worker))

@@ -152,9 +152,10 @@ class World {
     node->ready = !node->ready;
     std::vector<Input> inputs{NodeUpdate{*node}};
     for (const auto& [name, gang] : gangs_) {
-      const bool is_hit = !node->ready && gang.held && !gang.is_ending &&
-                          std::ranges::count(hosts_of(*gang.held), node->name.str()) > 0;
-      if (is_hit) inputs.emplace_back(Replace{gang.id, {node->name}});
+      if (node->ready || !gang.held || gang.is_ending) continue;
+      const std::vector<std::string> hosts = hosts_of(*gang.held);
+      if (std::count(hosts.begin(), hosts.end(), node->name.str()) > 0)
+        inputs.emplace_back(Replace{gang.id, {node->name}});
     }
     tell(std::move(inputs));
   }
@@ -170,7 +171,7 @@ class World {
       if (gang.held) workload->status.admitted_at = now_;
       inputs.emplace_back(Submit{workload, kNoGang, gang.held != nullptr});
     }
-    std::ranges::stable_partition(inputs, [](const Input& each) {
+    std::stable_partition(inputs.begin(), inputs.end(), [](const Input& each) {
       return !std::holds_alternative<Submit>(each) || std::get<Submit>(each).holds;
     });
     tell(std::move(inputs));
@@ -252,7 +253,8 @@ class World {
     const bool has_rack = gang.promised_rack == rack || (gang.held && rack_of(*gang.held) == rack);
     if (has_rack && service.kind != Kind::kApart) return;
     const auto is_allowed = [&](const Counts& each) { return service.allows(rack, each); };
-    if (std::ranges::none_of(possible_siblings(gang), is_allowed) && fault_.empty())
+    const std::vector<Counts> possible = possible_siblings(gang);
+    if (std::none_of(possible.begin(), possible.end(), is_allowed) && fault_.empty())
       fault_ = std::string(event) + " of " + gang.workload.name + " in rack " + rack;
   }
 
