@@ -17,7 +17,7 @@ void run_replica(benchmark::State& state, std::uint32_t nodes, const Rules& rule
   const core::EngineOptions options;
   Contest contest(contested_inventory(nodes, 0, 1), options);
   const auto replica = [&] {
-    const std::shared_ptr<core::Workload> workload = contest.gang(2, 0);
+    std::shared_ptr<core::Workload> workload = contest.gang(2, 0);
     solver::PodSet& pods = workload->gang.pod_sets[0];
     pods.topology.required = std::exchange(pods.topology.preferred, std::nullopt);
     workload->labels.of_pods = topology::AskedText("app=service\n");
@@ -58,7 +58,7 @@ void add_sibling_rows(std::uint32_t nodes) {
   const core::SiblingRule apart{kApart, true, Symbol("rack"), {core::label_is("app", "service")}};
   core::SiblingRule share = apart, skew = apart;
   share.kind = kShare;
-  share.share = core::kWholeShare / (2 * kSiblings);
+  share.share = core::kWholeShare / kSiblings / 2;
   skew.kind = kSkew;
   skew.max_skew = 1;
   for (const auto& [name, rules] : {std::pair("no rule", Rules()),

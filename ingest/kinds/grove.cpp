@@ -145,6 +145,14 @@ void add_pod_group(Reading& in, const Cursor& group, bool from_clique, GangShape
   if (from_clique) leaf.replica = scaled_replica_of(clique_of(in, group)->header);
 }
 
+void note_replicas_of_pods(const Reading& in, std::vector<GroupDraft>& leaves) {
+  const std::map<std::string, PodList> pods = in.pods_by(kCliqueLabel);
+  for (GroupDraft& leaf : leaves) {
+    if (const auto own = pods.find(leaf.name); own != pods.end() && leaf.replica.empty())
+      leaf.replica = scaled_replica_of(own->second[0]->header);
+  }
+}
+
 void read_pod_gang(Reading& in) {
   const Cursor spec = in.root.map("spec");
   GangShape shape;
@@ -168,11 +176,7 @@ void read_pod_gang(Reading& in) {
     add_pod_group(in, group, from_cliques, shape);
   }
   std::vector<GroupDraft>& top = shape.root.children;
-  const std::map<std::string, PodList> pods = in.pods_by(kCliqueLabel);
-  for (GroupDraft& leaf : top) {
-    if (const auto own = pods.find(leaf.name); own != pods.end() && leaf.replica.empty())
-      leaf.replica = scaled_replica_of(own->second[0]->header);
-  }
+  note_replicas_of_pods(in, top);
   for (const Cursor& config : spec.list("topologyConstraintGroupConfigs")) {
     GroupDraft group;
     group.name = config.text("name");

@@ -90,7 +90,7 @@ class SpreadingReader {
   }
 
   static std::string label_key(const Json& object, const char* key, const std::string& path) {
-    const std::string text = text_at(object, key);
+    std::string text = text_at(object, key);
     if (!at(object, key).is_string() || !is_label_key(text))
       refuse(path + "." + key, "must be the key of a label");
     return text;

@@ -145,7 +145,7 @@ class World {
   }
 
   void flip_node() {
-    auto node = std::next(inventory_.nodes.begin(), below(kRacks * kHosts));
+    auto node = std::next(inventory_.nodes.begin(), below(std::ssize(inventory_.nodes)));
     const auto down = std::find_if(inventory_.nodes.begin(), inventory_.nodes.end(),
                                    [](const auto& each) { return !each.ready; });
     if (down != inventory_.nodes.end() && below(2) == 0) node = down;
