@@ -241,7 +241,7 @@ void add_hostlist_flag(CLI::App& command, OutputFlags& flags) {
 
 std::int64_t read_duration(const std::string& flag, const std::string& text, bool may_be_zero) {
   const bool bare = text.find_first_not_of("0123456789") == std::string::npos;
-  const auto length = config::parse_duration(bare ? text + "s" : text);
+  const auto length = config::parse_any_duration(bare ? text + "s" : text);
   if (length && (*length > 0 || may_be_zero)) return *length;
   throw UsageError(flag + " \"" + text + "\" is not a duration (for example 30s)");
 }

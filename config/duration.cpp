@@ -77,7 +77,8 @@ std::int64_t go_duration(std::string_view text) {
 }
 
 std::optional<std::int64_t> parse_any_duration(std::string_view text) {
-  return is_go_duration(text) ? go_duration(text) : parse_duration(text);
+  const std::optional<std::int64_t> whole = parse_duration(text);
+  return !whole && is_go_duration(text) ? go_duration(text) : whole;
 }
 
 std::string duration_text(std::int64_t nanoseconds) {

@@ -4,7 +4,6 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "topology/text/result.h"
 
@@ -13,14 +12,6 @@ namespace tessera::config {
 /// The fields at or below `path` ("server.limits"), each with its default and its meaning. An empty
 /// path lists the top level. kNotFound names the nearest field.
 Result<std::string> explain(std::string_view path);
-
-struct FieldSummary {
-  std::string path, about;
-  std::vector<std::string> choices;  // It is empty unless the value is one of a few words.
-  bool is_list_of_maps = false;
-};
-/// Every field that has a description of its own.
-std::vector<FieldSummary> field_summaries();
 
 /// Every field, as the page docs/reference/configuration.md.
 std::string reference_markdown();

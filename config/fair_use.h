@@ -7,7 +7,6 @@
 #include <string>
 
 #include "config/server_settings.h"
-#include "model/document/value.h"
 #include "model/use_ledger.h"
 
 namespace tessera::config {
@@ -27,8 +26,5 @@ struct FairUse {
 inline constexpr const char* kOnlyScopedQueues =
     "without admissionFairSharing.acrossQueues, past use orders only the LocalQueues of a "
     "ClusterQueue that has an admissionScope";
-
-class ValueReader;
-FairUse read_fair_use(ValueReader& from, reader::Value value, const std::string& path);
 
 }  // namespace tessera::config

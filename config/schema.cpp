@@ -3,16 +3,12 @@
 
 #include <algorithm>
 
-#include "config/duration.h"
-#include "topology/text/wording.h"
-
 namespace tessera::config {
 namespace {
 
 template <class T>
-ProfileField field(std::string path, T Profile::*member, std::vector<std::string> choices,
-                   std::optional<Range> range) {
-  return {std::move(path), std::move(choices), range,
+ProfileField field(std::string path, T Profile::*member, Form form) {
+  return {std::move(path), std::move(form),
           [member](const Profile& p) { return static_cast<std::int64_t>(p.*member); },
           [member](Profile& p, std::int64_t value) { p.*member = static_cast<T>(value); }};
 }
@@ -20,15 +16,15 @@ ProfileField field(std::string path, T Profile::*member, std::vector<std::string
 /// The choices are the values of the enum, in the enum's order.
 template <class Enum>
 ProfileField choice(std::string path, Enum Profile::*member, std::vector<std::string> choices) {
-  return field(std::move(path), member, std::move(choices), std::nullopt);
+  return field(std::move(path), member, {Form::Type::kChoice, std::move(choices)});
 }
 
 ProfileField flag(std::string path, bool Profile::*member) {
-  return field(std::move(path), member, {"false", "true"}, std::nullopt);
+  return field(std::move(path), member, Form::flag());
 }
 
 ProfileField number(std::string path, std::int64_t Profile::*member, Range range) {
-  return field(std::move(path), member, {}, range);
+  return field(std::move(path), member, {Form::Type::kNumber, {}, range});
 }
 
 ProfileField about(ProfileField described, std::string text) {
@@ -36,13 +32,14 @@ ProfileField about(ProfileField described, std::string text) {
   return described;
 }
 
-ProfileField in_form(ProfileField::Form form, ProfileField plain) {
-  plain.form = form;
+ProfileField in_form(Form::Type type, ProfileField plain) {
+  plain.form.type = type;
   return plain;
 }
 
 ProfileField tuned(ProfileField of_choices) {
-  for (std::int64_t i = 0; i < std::ssize(of_choices.choices); ++i) of_choices.tried.push_back(i);
+  for (std::int64_t i = 0; i < std::ssize(of_choices.form.choices); ++i)
+    of_choices.tried.push_back(i);
   return of_choices;
 }
 
@@ -51,9 +48,9 @@ std::vector<ProfileField> placement_fields() {
                                             topology::kAlgorithmNames.end());
   return {
       about(tuned(choice("algorithm.required", &Profile::required, algorithms)),
-            "How domains are chosen for required requests."),
+            "How domains are chosen for a required level (docs/guide/topology.md)."),
       about(tuned(choice("algorithm.preferred", &Profile::preferred, algorithms)),
-            "How domains are chosen for preferred requests."),
+            "How domains are chosen for a preferred level."),
       about(tuned(choice("algorithm.unconstrained", &Profile::unconstrained, algorithms)),
             "How domains are chosen without a topology level, and for requests that name slices "
             "only."),
@@ -62,11 +59,12 @@ std::vector<ProfileField> placement_fields() {
             "Which domain a group of a gang tree tries first."),
       about(tuned(choice("balancedPlacement", &Profile::balanced_placement,
                          {"Off", "WhenFewer", "Kueue"})),
-            "Spread preferred requests evenly: never, when that takes fewer domains, or whenever "
-            "possible."),
+            "Whether a gang with a preferred level is divided evenly among its domains: never, "
+            "when that takes fewer domains, or whenever possible."),
       about(choice("sliceRemainder", &Profile::slice_remainder, {"Reject", "Kueue", "SmallerLast"}),
-            "A slice size that does not divide the pod count: refused at once; counted as Kueue "
-            "does and never admitted short; or placed with a smaller last slice."),
+            "What happens if the slice size does not divide the pod count. Reject refuses the "
+            "gang, Kueue counts slices as Kueue does but never admits too few pods, and "
+            "SmallerLast makes the last slice smaller."),
       about(choice("elasticSlices", &Profile::elastic_slices, {"Whole", "Partial"}),
             "A slice beyond the minimum of a gang tree starts whole, or with the pods that fit."),
       about(flag("preferredAffinity", &Profile::preferred_affinity),
@@ -87,13 +85,14 @@ std::vector<ProfileField> change_fields() {
             "As in Kueue 0.20, the WorkloadPriorityClass named default is the default, a pod set "
             "group may have slices, and minCount may be 0."),
       about(choice("replacement.nodes", &Profile::replaced_nodes, {"All", "First"}),
-            "Replace any number of lost nodes and keep all ranks, or only one by Kueue's rules."),
+            "All replaces any number of lost nodes and keeps all ranks. First replaces only one, "
+            "by Kueue's rules."),
       about(choice("replacement.prefer", &Profile::replacement_place, {"Same", "Any"}),
             "Replaced and added pods try the nearest rack first, or go where the algorithm of "
             "their request puts them."),
       about(choice("replacement.onFailure", &Profile::replacement_failure, {"Wait", "Evict"}),
             "A gang without a replacement keeps its other nodes and waits, or is evicted."),
-      about(in_form(ProfileField::Form::kDuration,
+      about(in_form(Form::Type::kDuration,
                     number("replacement.maxWait", &Profile::replacement_max_wait,
                            {0, 31'536'000'000'000'000})),
             "A gang that has lacked a node for this long is evicted. 0s means no limit."),
@@ -103,7 +102,7 @@ std::vector<ProfileField> change_fields() {
       about(number("replacement.protectedGpus", &Profile::protected_gpus, {0, 1'000'000'000}),
             "A gang with at least this many GPUs may evict smaller gangs of any queue to replace "
             "a lost node. With 0, no gang may."),
-      about(in_form(ProfileField::Form::kDuration,
+      about(in_form(Form::Type::kDuration,
                     number("replacement.successorWindow", &Profile::successor_window,
                            {0, 24 * kNanosPerHour})),
             "A protected gang that is submitted again within this time gets its room back as "
@@ -113,13 +112,12 @@ std::vector<ProfileField> change_fields() {
 
 std::vector<ProfileField> preemption_fields() {
   const auto time = [](std::string path, std::int64_t Profile::*member) {
-    return in_form(ProfileField::Form::kDuration,
-                   number(std::move(path), member, {0, 24 * kNanosPerHour}));
+    return in_form(Form::Type::kDuration, number(std::move(path), member, {0, 24 * kNanosPerHour}));
   };
   return {
       about(choice("preemption.victims", &Profile::victims, {"Fewest", "Kueue", "LeastAtRisk"}),
-            "Among the gangs of the lowest priorities, evict the fewest, those that Kueue would, "
-            "or those with the least work since a checkpoint."),
+            "Among the gangs of the lowest priorities, a preemptor evicts the fewest, those that "
+            "Kueue would, or those with the least work since a checkpoint."),
       about(time("preemption.maxPatience", &Profile::max_patience),
             "The longest time for which a gang waits for free room before it evicts others. It "
             "must be 0s with rounds: Kueue."),
@@ -132,12 +130,12 @@ std::vector<ProfileField> preemption_fields() {
       about(time("preemption.maxGrace", &Profile::max_grace),
             "The longest grace period of a victim in a simulation."),
       about(number("preemption.steps", &Profile::victim_steps, {0, 1'000'000'000}),
-            "Sets of victims that Fewest may test if there are more than 16 candidates. With any "
-            "number, the solver may take 256 steps for each."),
-      about(in_form(ProfileField::Form::kList,
-                    choice("preemption.kaiActions", &Profile::kai_actions,
-                           {"Allocate", "Reclaim", "Preempt", "Consolidate"})),
-            "What KAI Queues do besides enforcing their limits."),
+            "How many sets of victims Fewest may test if there are more than 16 candidates. The "
+            "solver may take 256 steps for each."),
+      about(
+          in_form(Form::Type::kChoices, choice("preemption.kaiActions", &Profile::kai_actions,
+                                               {"Allocate", "Reclaim", "Preempt", "Consolidate"})),
+          "What KAI Queues do besides enforcing their limits."),
       about(flag("recomputeOnOverlap", &Profile::recompute_on_overlap),
             "Victims that are chosen twice in a round are chosen anew."),
   };
@@ -153,15 +151,13 @@ std::vector<ProfileField> backfill_fields() {
                        std::vector<std::int64_t> hours) {
     constexpr std::int64_t kYear = 8760 * kNanosPerHour;
     for (std::int64_t& each : hours) each *= kNanosPerHour;
-    return tuned(
-        in_form(ProfileField::Form::kDuration, number(std::move(path), member, {0, kYear})),
-        std::move(hours));
+    return tuned(in_form(Form::Type::kDuration, number(std::move(path), member, {0, kYear})),
+                 std::move(hours));
   };
   return {
-      about(
-          flag("backfill.enabled", &Profile::backfill),
-          "Order gangs by due time, reserve hosts for the first that is blocked, and lend them to "
-          "gangs that end in time. Not with rounds: Kueue."),
+      about(flag("backfill.enabled", &Profile::backfill),
+            "Gangs are ordered by their due time. The first that is blocked reserves hosts, and "
+            "lends them to gangs that end in time. It needs rounds: Sequential."),
       about(
           tuned(number("backfill.limitWeight", &Profile::limit_weight, {0, 100}), {0, 1, 2, 4, 8}),
           "A gang is due this many times its limit after its arrival."),
@@ -187,59 +183,53 @@ std::vector<ProfileField> backfill_fields() {
 std::vector<ProfileField> engine_fields() {
   return {
       about(choice("podUsage", &Profile::pod_usage, {"All", "KueueNonTas"}),
-            "Which bound pods are use: all without an assignment in the input, or only pods "
-            "without topology annotations."),
+            "Which bound pods count against their nodes. All counts each pod that no admission "
+            "covers. KueueNonTas counts only pods without topology annotations."),
       about(flag("overlappingFlavors", &Profile::overlapping_flavors),
             "Flavors over the same hosts see each other's use."),
       about(flag("sharedLeavesAboveHost", &Profile::shared_leaves_above_host),
             "Leaves above the host level see the use of all flavors over their nodes, not only "
             "their own."),
       about(choice("rounds", &Profile::rounds, {"Sequential", "Kueue"}),
-            "The best waiting workload of all queues next, each seeing those before it; or rounds "
-            "of one head per queue, as Kueue."),
+            "Sequential plans one workload after the other, in one order over all queues. Kueue "
+            "plans in rounds of one workload per queue."),
       about(flag("recomputeInCycle", &Profile::recompute_in_cycle),
-            "A placement lost within its round is made again on its flavors."),
+            "With rounds: Kueue, a workload is placed again at once if another workload of the "
+            "same round has taken its nodes."),
       about(flag("partialAdmission", &Profile::partial_admission),
             "minCount may lower the number of pods."),
-      about(flag("podConstraints", &Profile::pod_constraints),
-            "Resource claims, host ports and required pod affinity count."),
+      about(
+          flag("podConstraints", &Profile::pod_constraints),
+          "Resource claims, host ports, required pod affinity and the rules about siblings count."),
       about(flag("computeDomainPlacement", &Profile::compute_domain_placement),
             "With podConstraints, the pods of a ComputeDomain take one NVLink domain, or as few as "
             "possible."),
       about(flag("flavorWithoutRequests", &Profile::flavor_without_requests),
             "A pod set without requests takes a flavor of its gang, or the queue's first."),
-      about(choice("messages", &Profile::messages, {"Clear", "Kueue"}), "Wording of conditions."),
+      about(choice("messages", &Profile::messages, {"Clear", "Kueue"}),
+            "Whether conditions have Tessera's wording or Kueue's."),
       about(number("batch", &Profile::batch, {1, 4096}),
-            "Workloads planned in one cycle of rounds: Sequential while time goes on; schedule "
-            "plans all in one."),
+            "The most workloads that a server or a simulation plans in one cycle of rounds: "
+            "Sequential. The command schedule plans all in one."),
       about(number("search.maxSteps", &Profile::search_max_steps, {1, 1'000'000'000'000}),
-            "Accepted, and has no effect: every search ends in its cycle."),
+            "This key is accepted and has no effect."),
       about(number("search.treeSteps", &Profile::search_tree_steps, {1, 1'000'000'000'000}),
-            "Steps of about 50 ns that the search for a gang tree may take in all; a refusal after "
-            "so many is no proof."),
+            "How many steps of about 50 ns the search for a gang tree may take. A refusal after so "
+            "many does not prove that the gang cannot fit."),
       about(number("search.stepNanoseconds", &Profile::search_step_nanoseconds, {1, 1'000'000}),
-            "Accepted, and has no effect: a search takes no virtual time."),
+            "This key is accepted and has no effect."),
       about(number("index.maxKeys", &Profile::index_max_keys, {0, 4096}),
-            "Shapes of requests whose counts are kept between decisions; 0 counts every leaf each "
-            "time, with the same answers."),
+            "The number of request shapes whose counts are kept between decisions. With 0, every "
+            "node is counted each time, and the answers are the same."),
       about(number("index.maxAgeCycles", &Profile::index_max_age_cycles, {1, 1'000'000'000}),
-            "Cycles without use after which the counts of a shape are dropped."),
+            "The counts of a shape are dropped after this many cycles without use."),
   };
 }
 
 }  // namespace
 
 std::string ProfileField::written(const Profile& profile) const {
-  const std::int64_t value = get(profile);
-  if (form == Form::kDuration) return duration_text(value);
-  if (form == Form::kList) {
-    std::vector<std::string> chosen;
-    for (std::size_t i = 0; i < choices.size(); ++i) {
-      if ((value >> i & 1) != 0) chosen.push_back(choices[i]);
-    }
-    return "[" + joined(chosen) + "]";
-  }
-  return range ? std::to_string(value) : choices[static_cast<std::size_t>(value)];
+  return form.line(form.words(get(profile)));
 }
 
 const char* ProfileField::why_without_effect(const Profile& profile) const {
@@ -279,17 +269,6 @@ const ProfileField* find_profile_field(std::string_view path) {
     if (field.path == path) return &field;
   }
   return nullptr;
-}
-
-std::vector<std::string> profile_field_names(std::string_view prefix) {
-  std::vector<std::string> names;
-  for (const ProfileField& field : profile_fields()) {
-    if (field.path.compare(0, prefix.size(), prefix) != 0) continue;
-    std::string name = field.path.substr(prefix.size());
-    name = name.substr(0, name.find('.'));
-    if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
-  }
-  return names;
 }
 
 }  // namespace tessera::config

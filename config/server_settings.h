@@ -2,14 +2,13 @@
 // ServerSettings: the parts `server`, `store`, `effects`, `log`, `metrics` and `kubernetes` of the
 // configuration.
 //
-// A plain value. No decision depends on it, so the journal does not hold it. server_fields() says
+// A plain value. No decision depends on it, so the journal does not hold it. server_keys.cpp says
 // what each member means. Times are nanoseconds, sizes are bytes.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace tessera::config {
@@ -21,6 +20,14 @@ struct NodeCondition {
   friend bool operator==(const NodeCondition&, const NodeCondition&) = default;
 };
 using NodeConditions = std::vector<NodeCondition>;
+
+enum class OnDiskFull : std::uint8_t { kReadOnly, kExit };
+enum class LogLevel : std::uint8_t { kDebug, kInfo, kWarning, kError, kOff };
+enum class LogFormat : std::uint8_t { kAuto, kText, kJson };
+enum class ClusterMode : std::uint8_t { kSchedule, kObserve };
+enum class SuspendedJobs : std::uint8_t { kAuto, kManage, kIgnore };
+enum class MaxExecTime : std::uint8_t { kWhenBlocking, kAlways };
+enum class PodsReadyScope : std::uint8_t { kAll, kBatchJobs };
 
 struct ServerSettings {
   std::string address = "127.0.0.1:7272", metrics_address = "127.0.0.1:9272", socket;
@@ -35,7 +42,8 @@ struct ServerSettings {
   std::int64_t request_timeout = 30 * kNanosPerSecond;
   std::int64_t max_watches = 256, watch_events = 65'536, watch_buffer_bytes = kMebibyte;
 
-  std::string data_dir = "/var/lib/tessera", on_disk_full = "ReadOnly";
+  std::string data_dir = "/var/lib/tessera";
+  OnDiskFull on_disk_full = OnDiskFull::kReadOnly;
   std::int64_t group_commit_delay = 2'000'000, snapshot_interval = 600 * kNanosPerSecond;
   std::int64_t retain_journal = 720 * (3600 * kNanosPerSecond);
   std::int64_t max_journal_bytes = 16'384 * kMebibyte;
@@ -43,11 +51,16 @@ struct ServerSettings {
 
   std::string effects_url;
   std::int64_t effects_timeout = 10 * kNanosPerSecond;
-  std::string log_level = "info", log_format = "auto", per_domain = "false";
+  LogLevel log_level = LogLevel::kInfo;
+  LogFormat log_format = LogFormat::kAuto;
+  bool per_domain = false;
 
-  std::string mode = "Schedule", scheduler_name = "tessera", suspended_jobs = "Auto";
+  ClusterMode mode = ClusterMode::kSchedule;
+  std::string scheduler_name = "tessera";
+  SuspendedJobs suspended_jobs = SuspendedJobs::kAuto;
   std::vector<std::string> queue_files;
-  std::string max_exec_time = "WhenBlocking", pods_ready_scope = "All";
+  MaxExecTime max_exec_time = MaxExecTime::kWhenBlocking;
+  PodsReadyScope pods_ready_scope = PodsReadyScope::kAll;
   bool reclaim_ignores_budgets = false, force_delete_stuck_pods = false;
   NodeConditions unhealthy_node_conditions;
   std::optional<std::int64_t> evict_below_priority;
@@ -60,39 +73,5 @@ struct ServerSettings {
   std::string labelled_pod;  // Only the flag --label-pod sets it.
   friend bool operator==(const ServerSettings&, const ServerSettings&) = default;
 };
-
-/// One field of the file.
-struct ServerField {
-  enum class Type : std::uint8_t {
-    kText,
-    kChoice,
-    kCount,
-    kBytes,
-    kTime,
-    kList,
-    kFlag,
-    kPriority,
-    kConditions
-  };
-
-  std::string path, about;
-  Type type = Type::kText;
-  std::string ServerSettings::*text = nullptr;     // kText, kChoice
-  std::int64_t ServerSettings::*number = nullptr;  // the others
-  std::vector<std::string> choices = {};
-  bool needs_restart = false;
-  std::vector<std::string> ServerSettings::*list = nullptr;         // kList
-  bool ServerSettings::*flag = nullptr;                             // kFlag
-  std::optional<std::int64_t> ServerSettings::*priority = nullptr;  // kPriority
-  NodeConditions ServerSettings::*conditions = nullptr;  // kConditions, which set() does not take
-
-  /// The value as users write it.
-  std::string written(const ServerSettings& settings) const;
-  /// Returns what is wrong with `value`; empty: it is set, or added to the list.
-  std::string set(ServerSettings& settings, std::string_view value) const;
-};
-
-/// Fields under one map stand together.
-const std::vector<ServerField>& server_fields();
 
 }  // namespace tessera::config

@@ -6,6 +6,8 @@
 #include <sstream>
 
 #include "config/duration.h"
+#include "topology/nodes/integer.h"
+#include "topology/nodes/quantity.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
 
@@ -21,6 +23,25 @@ bool is_integer(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
+std::optional<std::int64_t> parse_as(Form::Type type, const std::string& text) {
+  if (type == Form::Type::kCount) return topology::parse_integer(text);
+  if (type == Form::Type::kBytes) {
+    const auto quantity = topology::Quantity::parse(text);
+    return quantity ? quantity->value() : std::nullopt;
+  }
+  constexpr std::int64_t kShownUnit = 1'000'000;  // The view of a duration must mean the same.
+  const std::optional<std::int64_t> time = parse_any_duration(text);
+  return time ? std::optional(*time - *time % kShownUnit) : std::nullopt;
+}
+
+std::string wanted_value(const Form& form) {
+  const std::string least = form.words(form.range.least)[0];
+  if (form.type == Form::Type::kBytes) return "a size of at least " + least + " (right: 64Mi, 4Gi)";
+  if (form.range.most == INT64_MAX) return "a time of at least " + least;
+  return (form.type == Form::Type::kCount ? "a whole number from " : "a time from ") + least +
+         " to " + form.words(form.range.most)[0];
+}
+
 }  // namespace
 
 std::string ValueReader::numbered(const std::string& path, std::size_t i) {
@@ -29,11 +50,13 @@ std::string ValueReader::numbered(const std::string& path, std::size_t i) {
 
 void ValueReader::error(Error error) { errors_.push_back(std::move(error)); }
 
-void ValueReader::report(Value at, const std::string& field, std::string message) {
+Where ValueReader::where(Value at, const std::string& field) const {
   const reader::Position position = at.position();
-  error({ErrorCode::kInvalidInput,
-         std::move(message),
-         {file_, static_cast<int>(position.line), static_cast<int>(position.column), "", field}});
+  return {file_, static_cast<int>(position.line), static_cast<int>(position.column), "", field};
+}
+
+void ValueReader::report(Value at, const std::string& field, std::string message) {
+  error({ErrorCode::kInvalidInput, std::move(message), where(at, field)});
 }
 
 void ValueReader::unknown(Value entry, const std::string& path,
@@ -139,30 +162,33 @@ std::optional<double> ValueReader::real(Value value, const std::string& field, d
 std::optional<double> ValueReader::seconds(Value value, const std::string& field) {
   constexpr double kNano = 1e9, kCentury = 3'155'760'000;
   if (value.is(Type::kNumber)) return real(value, field, 0, kCentury);
-  if (const auto length = parse_duration(value.text())) return static_cast<double>(*length) / kNano;
+  if (const auto length = parse_any_duration(value.text()))
+    return static_cast<double>(*length) / kNano;
   report(value, field, "expected a number of seconds or a duration such as 20ms or 1h30m");
   return std::nullopt;
 }
 
-std::optional<std::int64_t> ValueReader::profile_value(reader::Value value, const std::string& path,
-                                                       const ProfileField& field) {
-  if (field.form == ProfileField::Form::kPlain)
-    return field.range ? number(value, path, *field.range) : choice(value, path, field.choices);
-  if (field.form == ProfileField::Form::kList) {
+std::optional<std::int64_t> ValueReader::in_form(Value value, const std::string& field,
+                                                 const Form& form) {
+  if (form.type == Form::Type::kNumber) return number(value, field, form.range);
+  if (form.type == Form::Type::kChoice) return choice(value, field, form.choices);
+  if (form.type == Form::Type::kChoices) {
     std::int64_t bits = 0;
     std::size_t i = 0;
-    for (reader::Value each : entries(value, path)) {
-      if (const auto bit = choice(each, numbered(path, i++), field.choices)) bits |= 1 << *bit;
+    for (const Value each : entries(value, field)) {
+      if (const auto bit = choice(each, numbered(field, i++), form.choices)) bits |= 1 << *bit;
     }
     return bits;
   }
-  const std::string written = text(value, path);
-  const std::optional<std::int64_t> time = parse_duration(written);
-  if (time && *time <= field.range->most) return time;
-  if (!written.empty())
-    report(value, path,
-           "\"" + written + "\" is not a time from 0s to " + duration_text(field.range->most) +
-               (time ? "" : kDurationUnits));
+  const std::size_t errors = error_count();
+  const std::string written = text(value, field);
+  if (error_count() > errors || (written.empty() && form.type == Form::Type::kDuration))
+    return std::nullopt;
+  const std::optional<std::int64_t> read = parse_as(form.type, written);
+  if (read && *read >= form.range.least && *read <= form.range.most) return read;
+  const bool lacks_unit = !read && form.type == Form::Type::kDuration;
+  report(value, field,
+         "\"" + written + "\" is not " + wanted_value(form) + (lacks_unit ? kDurationUnits : ""));
   return std::nullopt;
 }
 

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "config/schema.h"
+#include "config/form.h"
 #include "model/document/sink.h"
 
 namespace tessera::config {
@@ -23,10 +23,12 @@ class ValueReader : public reader::Sink {
 
   void error(Error error) override;
   std::vector<Error> take_errors() { return std::exchange(errors_, {}); }
+  std::size_t error_count() const { return errors_.size(); }
   const std::string& file() const { return file_; }
 
   /// "levels[3]"
   static std::string numbered(const std::string& path, std::size_t i);
+  Where where(reader::Value at, const std::string& field) const;
   void report(reader::Value at, const std::string& field, std::string message);
   void unknown(reader::Value entry, const std::string& path, const std::vector<std::string>& known);
   /// False, and reported, unless it is a map with only `known` keys and all `required` ones.
@@ -41,9 +43,9 @@ class ValueReader : public reader::Sink {
                                      const std::vector<std::string>& choices);
   std::optional<double> real(reader::Value value, const std::string& field, double least,
                              double most);
-  /// In the form that the field has.
-  std::optional<std::int64_t> profile_value(reader::Value value, const std::string& path,
-                                            const ProfileField& field);
+  /// Returns the number that the form gives to the value. An empty duration counts as absent.
+  std::optional<std::int64_t> in_form(reader::Value value, const std::string& field,
+                                      const Form& form);
   /// Of a number or a duration.
   std::optional<double> seconds(reader::Value value, const std::string& field);
 

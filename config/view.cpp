@@ -1,54 +1,55 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/view.h"
 
-#include "config/duration.h"
+#include <algorithm>
+
+#include "config/keys.h"
 #include "config/schema.h"
 #include "topology/text/wording.h"
 
 namespace tessera::config {
 namespace {
 
+struct Line {
+  std::string text;
+  bool is_from_file = false;
+};
+using Lines = std::vector<Line>;
+
+bool has_line_from_file(const Lines& lines) {
+  return std::any_of(lines.begin(), lines.end(), std::mem_fn(&Line::is_from_file));
+}
+
+Line on_one_line(const std::string& open, const Lines& lines, const char* close) {
+  std::vector<std::string> parts(lines.size());
+  std::transform(lines.begin(), lines.end(), parts.begin(), std::mem_fn(&Line::text));
+  return {open + joined(parts) + close, has_line_from_file(lines)};
+}
+
+/// Returns nothing if there are no lines.
+Lines below(const std::string& name, Lines lines, const char* indent) {
+  for (Line& each : lines) each.text.insert(0, indent);
+  if (!lines.empty()) lines.insert(lines.begin(), {name + ":", has_line_from_file(lines)});
+  return lines;
+}
+
 class Writer {
  public:
-  Writer(const Settings& settings, const ViewOptions& options)
-      : settings_(settings), options_(options) {}
+  Writer(Settings settings, const ViewOptions& options)
+      : settings_(std::move(settings)), options_(options) {}
 
   std::string run() {
     line("apiVersion: tessera.dev/v1alpha1");
     line("kind: Configuration");
-    const Settings built_in = built_in_settings();
-    const bool threads_chosen = settings_.solver_threads != built_in.solver_threads ||
-                                settings_.actor_threads != built_in.actor_threads;
-    if (threads_chosen || options_.effective) {
-      line("threads: {solver: " + std::to_string(settings_.solver_threads) +
-               ", actors: " + std::to_string(settings_.actor_threads) + "}",
-           threads_chosen);
+    for (const Key& key : root_key().keys) {
+      if (key.name == "profiles") {
+        write_profiles();
+      } else if (options_.server || !key.is_of_server) {
+        const Lines lines = lines_of(key, {settings_});
+        if (!options_.effective && !has_line_from_file(lines)) continue;
+        for (const Line& each : lines) line(each.text, each.is_from_file);
+      }
     }
-    if (!settings_.shard_level.empty() || options_.effective) {
-      line("shards: {level: " + in_quotes(settings_.shard_level) + "}",
-           !settings_.shard_level.empty());
-    }
-    if (options_.server) write(settings_.server);
-    if (!settings_.topologies.empty()) line("topologies:");
-    for (const topology::TopologySpec& topology : settings_.topologies) write(topology);
-    if (!settings_.resources.empty() || !settings_.resources.device_classes.empty())
-      write(settings_.resources);
-    if (settings_.kinds != built_in.kinds || options_.effective) write(settings_.kinds);
-    if (!settings_.fair_sharing.empty()) write(settings_.fair_sharing);
-    if (settings_.fair_use) write(*settings_.fair_use);
-    if (settings_.pods_ready) write(*settings_.pods_ready);
-    const auto is_from_file = [&](const Profile& profile) {
-      const Profile* same = built_in.find_profile(profile.name);
-      return same == nullptr || !differences(*same, profile).empty();
-    };
-    const auto& all = settings_.profiles;
-    line(options_.effective || std::any_of(all.begin(), all.end(), is_from_file) ? "profiles:"
-                                                                                 : "profiles: []");
-    for (const Profile& profile : all) {
-      if (is_from_file(profile) || options_.effective) write(profile, is_from_file(profile));
-    }
-    if (!settings_.profile_rules.empty()) line("profileRules:");
-    for (const ProfileRule& rule : settings_.profile_rules) write(rule);
     return out_;
   }
 
@@ -61,154 +62,71 @@ class Writer {
     out_ += text + "\n";
   }
 
-  void write(const ServerSettings& server) {
-    std::string last;
-    for (const ServerField& field : server_fields()) {
-      const std::string value = field.written(server);
-      const bool chosen = value != field.written({});
-      if (!chosen && !options_.effective) continue;
-      std::string indent;
-      std::size_t from = 0;
-      for (std::size_t dot = 0; (dot = field.path.find('.', from)) != std::string::npos;) {
-        if (!last.starts_with(field.path.substr(0, dot + 1)))
-          line(indent + field.path.substr(from, dot - from) + ":");
-        from = dot + 1;
-        indent += "  ";
-      }
-      std::string shown = field.text ? in_quotes(value) : value;
-      if (field.list != nullptr) {
-        std::vector<std::string> entries;
-        for (const std::string& entry : server.*field.list) entries.push_back(in_quotes(entry));
-        shown = "[" + joined(entries) + "]";
-      }
-      if (field.conditions != nullptr) shown = "[" + value + "]";
-      line(indent + field.path.substr(from) + ": " + shown, chosen);
-      last = field.path;
-    }
+  Lines lines_of(const Key& key, Item at) const {
+    if (key.is_alias) return {};
+    const Lines lines = key.words                            ? value_lines(key, at)
+                        : key.form.type == Form::Type::kMaps ? list_lines(key, at)
+                                                             : map_lines(key, at);
+    const bool needs_change = key.is_shown_if_set || (key.is_of_server && !options_.effective);
+    return needs_change && !has_line_from_file(lines) ? Lines() : lines;
   }
 
-  void write(const KindSettings& kinds) {
-    const KindSettings built_in;
-    const auto name = [](const auto& names, auto value) {
-      return std::string(names[static_cast<std::size_t>(value)]);
+  static Lines value_lines(const Key& key, Item at) {
+    const std::vector<std::string> words = key.words(at);
+    const bool is_list =
+        key.form.type == Form::Type::kTexts || key.form.type == Form::Type::kChoices;
+    const bool is_amounts = key.form.type == Form::Type::kAmounts,
+               is_set = words != key.default_words;
+    if (key.style == Key::Style::kOneLine || (!is_list && !is_amounts && !words.empty()))
+      return {{key.name + ": " + key.form.line(words), is_set}};
+    Lines entries(words.size());
+    for (std::size_t i = 0; i < words.size(); ++i) entries[i] = {words[i], is_set};
+    return below(key.name, std::move(entries), is_list ? "- " : "  ");
+  }
+
+  /// All keys of an item or an optional map are from the file.
+  Lines entries_of(const Key& map, Item at) const {
+    Lines all;
+    for (const Key& key : map.keys) {
+      for (const Line& each : lines_of(key, at))
+        all.push_back({each.text, each.is_from_file || map.size != nullptr});
+    }
+    return all;
+  }
+
+  Lines map_lines(const Key& map, Item at) const {
+    if (map.size && map.size(at) == 0) return {};
+    if (map.style == Key::Style::kBlock) return below(map.name, entries_of(map, at), "  ");
+    return {on_one_line(map.name + ": {", entries_of(map, at), "}")};
+  }
+
+  Lines list_lines(const Key& list, Item at) const {
+    Lines all;
+    for (std::size_t i = 0; i < list.size(at); ++i) {
+      Lines item = entries_of(list, at.inner(i));
+      if (list.style != Key::Style::kBlock) item = {on_one_line("{", item, "}")};
+      for (Line& each : item) {
+        if (list.style != Key::Style::kOneLine)
+          each.text.insert(0, &each == item.data() ? "- " : "  ");
+        all.push_back(each);
+      }
+    }
+    if (list.style != Key::Style::kOneLine) return below(list.name, std::move(all), "");
+    return {on_one_line(list.name + ": [", all, "]")};
+  }
+
+  void write_profiles() {
+    const Settings built_in = built_in_settings();
+    const auto is_from_file = [&](const Profile& profile) {
+      const Profile* same = built_in.find_profile(profile.name);
+      return same == nullptr || !differences(*same, profile).empty();
     };
-    line("kinds:");
-    line("  dialect: " + (kinds.dialect ? name(kDialectNames, *kinds.dialect) : "Auto"),
-         kinds.dialect.has_value());
-    line("  defaultDialect: " + name(kDialectNames, kinds.default_dialect),
-         kinds.default_dialect != built_in.default_dialect);
-    line("  segmentMinimum: " + name(kSegmentMinimumNames, kinds.segment_minimum),
-         kinds.segment_minimum != built_in.segment_minimum);
-    line("  kai:");
-    line("    queueLabelKey: " + in_quotes(kinds.queue_label),
-         kinds.queue_label != built_in.queue_label);
-    line("    nodePoolLabelKey: " + in_quotes(kinds.node_pool_label),
-         kinds.node_pool_label != built_in.node_pool_label);
-    line(kinds.gang_knative ? "    gangKnative: true" : "    gangKnative: false",
-         !kinds.gang_knative);
-    if (kinds.replaces_kai)
-      line(*kinds.replaces_kai ? "    replaced: true" : "    replaced: false", true);
-    if (!kinds.defaults.empty()) line("    defaultsPerType:");
-    for (const KindDefaults& each : kinds.defaults) {
-      line("    - {typeName: " + in_quotes(each.kind) + ", group: " + in_quotes(each.group) +
-               ", priorityName: " + in_quotes(each.priority_class) +
-               ", preemptibility: " + in_quotes(each.preemptibility) + "}",
-           true);
+    const auto& all = settings_.profiles;
+    line(options_.effective || std::any_of(all.begin(), all.end(), is_from_file) ? "profiles:"
+                                                                                 : "profiles: []");
+    for (const Profile& profile : all) {
+      if (is_from_file(profile) || options_.effective) write(profile, is_from_file(profile));
     }
-  }
-
-  static std::string in_quotes(const std::string& text) {
-    const bool plain = !text.empty() &&
-                       text.find_first_not_of(
-                           "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-./_") ==
-                           std::string::npos &&
-                       text.find_first_not_of("0123456789.-") != std::string::npos;
-    if (plain) return text;
-    std::string out = "'";
-    for (char c : text) out += c == '\'' ? std::string("''") : std::string(1, c);
-    return out + "'";
-  }
-
-  void write(const topology::TopologySpec& topology) {
-    line("- name: " + in_quotes(topology.name), true);
-    line("  levels:", true);
-    for (const topology::TopologyLevel& level : topology.levels) {
-      std::string text = "  - {label: " + in_quotes(level.label.str());
-      if (!level.alias.empty()) text += ", alias: " + in_quotes(level.alias);
-      if (!level.display.empty()) text += ", display: " + in_quotes(level.display);
-      if (level.spares > 0) {
-        const bool hold = level.spare_policy == topology::SparePolicy::kHold;
-        text += ", spares: " + std::to_string(level.spares) +
-                ", sparePolicy: " + (hold ? "Hold" : "Soft");
-      }
-      line(text + "}", true);
-    }
-    const bool open = topology.unlabelled == topology::UnlabelledNodes::kUnconstrainedOnly;
-    line(std::string("  unlabelledNodes: ") + (open ? "UnconstrainedOnly" : "Exclude"), true);
-  }
-
-  void write(const ResourceRules& rules) {
-    line("resources:", true);
-    if (!rules.device_classes.empty()) line("  deviceClassMappings:", true);
-    for (const DeviceClassMapping& mapping : rules.device_classes) {
-      line("  - name: " + in_quotes(mapping.name), true);
-      line("    deviceClassNames:", true);
-      for (const std::string& name : mapping.classes) line("    - " + in_quotes(name), true);
-    }
-    if (!rules.excluded_prefixes.empty()) line("  excludeResourcePrefixes:", true);
-    for (const std::string& prefix : rules.excluded_prefixes)
-      line("  - " + in_quotes(prefix), true);
-    if (!rules.transformations.empty()) line("  transformations:", true);
-    for (const ResourceTransformation& rule : rules.transformations) {
-      line("  - input: " + in_quotes(rule.input), true);
-      line(std::string("    strategy: ") + (rule.replaces ? "Replace" : "Retain"), true);
-      if (!rule.multiply_by.empty()) line("    multiplyBy: " + in_quotes(rule.multiply_by), true);
-      if (!rule.outputs.empty()) line("    outputs:", true);
-      for (const auto& [resource, factor] : rule.outputs) {
-        line("      " + in_quotes(resource) + ": " + in_quotes(factor.canonical()), true);
-      }
-    }
-  }
-
-  void write(const std::vector<FairStrategy>& strategies) {
-    line("fairSharing:", true);
-    line("  preemptionStrategies:", true);
-    for (const FairStrategy each : strategies)
-      line(each == FairStrategy::kFinalShare ? "  - LessThanOrEqualToFinalShare"
-                                             : "  - LessThanInitialShare",
-           true);
-  }
-
-  void write(const FairUse& rule) {
-    line("admissionFairSharing:", true);
-    line("  usageHalfLifeTime: " + duration_text(rule.half_life), true);
-    line("  usageSamplingInterval: " + duration_text(rule.look_ahead), true);
-    line(rule.across_queues ? "  acrossQueues: true" : "  acrossQueues: false", true);
-    line("  resourceWeights:", true);
-    for (const auto& [resource, weight] : rule.resource_weights) {
-      std::string fraction =
-          "." + std::to_string(core::kUseUnit + weight % core::kUseUnit).substr(1);
-      fraction.erase(fraction.find_last_not_of(".0") + 1);
-      line("    " + in_quotes(resource) + ": " + std::to_string(weight / core::kUseUnit) + fraction,
-           true);
-    }
-  }
-
-  void write(const PodsReady& rule) {
-    line("waitForPodsReady:", true);
-    line("  timeout: " + duration_text(rule.timeout), true);
-    if (rule.recovery_timeout > 0)
-      line("  recoveryTimeout: " + duration_text(rule.recovery_timeout), true);
-    if (rule.block_admission) line("  blockAdmission: true", true);
-    line("  requeuingStrategy:", true);
-    line(std::string("    timestamp: ") + (rule.orders_by_eviction ? "Eviction" : "Creation"),
-         true);
-    line("    backoffLimitCount: " + (rule.backoff_limit_count
-                                          ? std::to_string(*rule.backoff_limit_count)
-                                          : std::string("null")),
-         true);
-    line("    backoffBaseSeconds: " + std::to_string(rule.backoff_base_seconds), true);
-    line("    backoffMaxSeconds: " + std::to_string(rule.backoff_max_seconds), true);
   }
 
   const Profile* nearest_to(const Profile& profile) const {
@@ -221,9 +139,9 @@ class Writer {
   }
 
   void write(const Profile& profile, bool from_file) {
-    line("- name: " + in_quotes(profile.name), from_file);
+    line("- name: " + yaml_text(profile.name), from_file);
     const Profile* base = profile.name == options_.derived ? nearest_to(profile) : nullptr;
-    if (base != nullptr) line("  extends: " + in_quotes(base->name), from_file);
+    if (base != nullptr) line("  extends: " + yaml_text(base->name), from_file);
     std::string parent;
     for (const ProfileField& field : profile_fields()) {
       if (!options_.idle_keys && field.why_without_effect(profile) != nullptr) continue;
@@ -237,15 +155,8 @@ class Writer {
     }
   }
 
-  void write(const ProfileRule& rule) {
-    std::string text = "- {";
-    if (!rule.queue.empty()) text += "queue: " + in_quotes(rule.queue) + ", ";
-    if (!rule.kind.empty()) text += "kind: " + in_quotes(rule.kind) + ", ";
-    line(text + "profile: " + in_quotes(rule.profile) + "}", true);
-  }
-
   static constexpr std::size_t kSourceColumn = 48;
-  const Settings& settings_;
+  Settings settings_;
   const ViewOptions& options_;
   std::string out_;
 };

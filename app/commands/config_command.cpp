@@ -2,12 +2,12 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 #include <nlohmann/json.hpp>
-#include <sstream>
 
 #include "app/commands.h"
 #include "app/console/terminal.h"
 #include "app/session.h"
 #include "config/explain.h"
+#include "config/keys.h"
 #include "config/profile_rules.h"
 #include "config/schema.h"
 #include "config/view.h"
@@ -58,32 +58,71 @@ int explain_field(const ConfigFlags& flags) {
   return 0;
 }
 
-/// Returns the schema of a key of the map that `parent` describes. A null value is an empty map.
-api::Json& schema_below(api::Json& parent, const std::string& key) {
-  api::Json& map = parent.contains("items") ? parent["items"] : parent;
-  map["type"] = {"object", "null"};
-  map["additionalProperties"] = false;
-  return map["properties"][key];
+api::Json schema_of(const config::Key& key);
+
+api::Json schema_of_map(const config::Key& map) {
+  api::Json schema{{"type", {"object", "null"}}, {"additionalProperties", false}};
+  for (const config::Key& each : map.keys) schema["properties"][each.name] = schema_of(each);
+  return schema;
 }
 
-/// It checks the names of keys and the values of choices. `config check` checks the rest.
-int print_schema() {
-  api::Json root = api::Json::object();
-  for (const char* key : {"apiVersion", "kind"}) schema_below(root, key)["type"] = "string";
-  for (const config::FieldSummary& field : config::field_summaries()) {
-    api::Json* schema = &root;
-    std::istringstream keys(field.path);
-    for (std::string key; std::getline(keys, key, '.');) schema = &schema_below(*schema, key);
-    (*schema)["description"] = field.about;
-    if (field.is_list_of_maps)
-      schema->update({{"type", {"array", "null"}}, {"items", api::Json::object()}});
-    for (const std::string& choice : field.choices) {
-      (*schema)["enum"].push_back(choice);
-      // YAML reads these words as booleans unless they are quoted.
-      if (choice == "true" || choice == "false" || choice == "Off")
-        (*schema)["enum"].push_back(choice == "true");
-    }
+api::Json schema_of_choice(const config::Form& form) {
+  api::Json values = form.choices;
+  // YAML reads these words as booleans unless they are quoted.
+  if (form.is_flag() || form.choices[0] == "Off") values.push_back(false);
+  if (form.is_flag()) values.push_back(true);
+  values.push_back(nullptr);
+  return {{"enum", values}};
+}
+
+/// Each key may be null, since that removes a default of the chart.
+api::Json schema_of_value(const config::Key& key) {
+  using enum config::Form::Type;
+  const config::Form& form = key.form;
+  const api::Json scalar{{"type", {"string", "number", "boolean", "null"}}};
+  const auto list_of = [](const api::Json& item) {
+    return api::Json{{"type", {"array", "null"}}, {"items", item}};
+  };
+  switch (form.type) {
+    case kMap:
+      return schema_of_map(key);
+    case kMaps:
+      return list_of(schema_of_map(key));
+    case kTexts:
+      return list_of(scalar);
+    case kAmounts:
+      return {{"type", {"object", "null"}}, {"additionalProperties", scalar}};
+    case kChoice:
+      return schema_of_choice(form);
+    case kChoices:
+      return list_of(schema_of_choice(form));
+    case kNumber:
+    case kCount:
+      return {{"type", form.type == kCount ? api::Json{"integer", "string", "null"}
+                                           : api::Json{"integer", "null"}},
+              {"minimum", form.range.least},
+              {"maximum", form.range.most}};
+    case kDuration:
+      return {{"type", {"string", "integer", "null"}},
+              {"maximum", 0},
+              {"pattern", "^(0|([0-9.]+(d|h|m|s|ms|us|\u00b5s|ns))*)$"}};
+    case kText:
+    case kBytes:
+      break;
   }
+  return scalar;
+}
+
+api::Json schema_of(const config::Key& key) {
+  api::Json schema = schema_of_value(key);
+  if (!key.about.empty()) schema["description"] = key.about;
+  return schema;
+}
+
+/// It checks the names of keys and the forms of values. `config check` checks the rest.
+int print_schema() {
+  api::Json root = schema_of(config::root_key());
+  for (const char* key : {"apiVersion", "kind"}) root["properties"][key]["type"] = "string";
   print(root.dump(2) + "\n");
   return 0;
 }

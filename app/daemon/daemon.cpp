@@ -94,7 +94,8 @@ class Daemon {
     std::uint64_t watchdog = 0;  // microseconds
     sd_watchdog_enabled(0, &watchdog);
     std::int64_t next_ping = 0;
-    while (!deposed() && (service_->writable() || config_.settings.on_disk_full != "Exit")) {
+    while (!deposed() &&
+           (service_->writable() || config_.settings.on_disk_full != config::OnDiskFull::kExit)) {
       const int signal = sigtimedwait(&signals, nullptr, &pause);
       if (signal == SIGTERM || signal == SIGINT) return;
       if (signal == SIGHUP) reload();

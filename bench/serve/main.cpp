@@ -375,7 +375,8 @@ int main(int argc, char** argv) {
     return 2;
   }
   const tessera::bench::Place place{words[1], words[2] + "/serve-bench-data"};
-  tessera::server::configure_log("warning", "text");
+  tessera::server::configure_log(tessera::config::LogLevel::kWarning,
+                                 tessera::config::LogFormat::kText);
   for (const auto& row : tessera::bench::kRows) {
     if (argc == 3 ? row.name == "months"
                   : std::count(words.begin() + 3, words.end(), row.name) == 0)

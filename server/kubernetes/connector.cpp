@@ -93,7 +93,7 @@ class Connector::State : public Mirror::Listener {
  private:
   enum class Phase : std::uint8_t { kStandby, kWon, kListing, kListed, kAdopting, kLeading };
 
-  bool observes() const { return settings_.mode == "Observe"; }
+  bool observes() const { return settings_.mode == config::ClusterMode::kObserve; }
 
   void start(const std::vector<live::Manifest>& queue_objects) {
     server::Commit first;
@@ -288,15 +288,17 @@ class Connector::State : public Mirror::Listener {
     const bool kueue = found.hides(live::workload_kind()) ||
                        std::any_of(found.served.begin(), found.served.end(),
                                    [](const Resource& each) { return each.stored->is_workload(); });
-    const KueueState state = settings_.suspended_jobs == "Manage" ? KueueState::kReplaced
-                             : kueue                              ? KueueState::kRuns
-                             : settings_.suspended_jobs == "Auto" ? KueueState::kReplaced
-                                                                  : KueueState::kAbsent;
+    const KueueState state =
+        settings_.suspended_jobs == config::SuspendedJobs::kManage ? KueueState::kReplaced
+        : kueue                                                    ? KueueState::kRuns
+        : settings_.suspended_jobs == config::SuspendedJobs::kAuto ? KueueState::kReplaced
+                                                                   : KueueState::kAbsent;
     if (ProvisioningCatalog* catalog = mirror_.provisioning())
       sources_.watch_also(catalog->follow_discovery(found.served, state == KueueState::kRuns));
     if (!mirror_.set_kueue(state)) return;
     relists_ = true;
-    if (state == KueueState::kRuns && settings_.suspended_jobs == "Auto" && !observes())
+    if (state == KueueState::kRuns && settings_.suspended_jobs == config::SuspendedJobs::kAuto &&
+        !observes())
       write_log(LogLevel::kInfo,
                 "Kueue is installed, so suspended jobs with a queue label are left to it: delegate "
                 "their queue, or set kubernetes.suspendedJobs to Manage once Kueue is removed");
@@ -403,7 +405,7 @@ class Connector::State : public Mirror::Listener {
                     std::bind_front(&State::follow_kueue, this),
                     [this] { check_sources(), advance(); }},
                    observes(),
-                   settings_.suspended_jobs != "Manage"};
+                   settings_.suspended_jobs != config::SuspendedJobs::kManage};
   GangActors gangs_{actor_,
                     {settings_, ports_.runtime, ports_.api, sources_, mirror_, feed_, lease_,
                      Summaries(ports_.runtime, ports_.scheduler, actor_), ports_.metrics,

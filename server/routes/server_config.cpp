@@ -10,6 +10,7 @@
 #include <map>
 #include <sstream>
 
+#include "config/keys.h"
 #include "config/profile_rules.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/reader/load_settings.h"
@@ -29,18 +30,16 @@ class ConfigCheck {
   ConfigCheck(ServerConfig& out, std::string file) : out_(out), file_(std::move(file)) {}
 
   void keep_what_needs_a_restart(const config::ServerSettings& running) {
-    for (const config::ServerField& field : config::server_fields()) {
-      const std::string now = field.written(running);
-      if (!field.needs_restart || field.written(settings_) == now) continue;
-      out_.warnings.push_back(field.path + " changes only with a restart");
-      if (field.list != nullptr) {
-        settings_.*field.list = running.*field.list;
-      } else if (field.conditions != nullptr) {
-        settings_.*field.conditions = running.*field.conditions;
-      } else {
-        field.set(settings_, now);
-      }
-    }
+    config::Settings before, now;
+    before.server = running;
+    now.server = settings_;
+    config::for_each_key([&](const config::Key& key, const std::string& path) {
+      if (!key.needs_restart || !key.copy) return;
+      const config::ServerSettings wanted = now.server;
+      key.copy({now}, {before});
+      if (now.server != wanted) out_.warnings.push_back(path + " changes only with a restart");
+    });
+    settings_ = now.server;
   }
 
   void choose_profile(const config::Settings& all, std::string name) {
@@ -80,7 +79,8 @@ class ConfigCheck {
   }
 
   void read_cluster(const ServeFlags& flags, const config::Settings& all) {
-    out_.setup.role = settings_.mode == "Observe" ? ClusterRole::kObserver : ClusterRole::kStandby;
+    out_.setup.role = settings_.mode == config::ClusterMode::kObserve ? ClusterRole::kObserver
+                                                                      : ClusterRole::kStandby;
     kubernetes::ConnectorConfig& cluster = out_.cluster.emplace();
     const Result<kubernetes::Access> access =
         flags.in_cluster ? kubernetes::in_cluster_access()
@@ -194,7 +194,9 @@ ServerConfig read_server_config(const ServeFlags& flags, const config::ServerSet
   if (!flags.data_dir.empty()) out.settings.data_dir = flags.data_dir;
   out.settings.labelled_pod = flags.labelled_pod;
   if (!flags.address.empty()) out.settings.address = flags.address;
-  if (!flags.mode.empty()) out.settings.mode = flags.mode == "observe" ? "Observe" : "Schedule";
+  if (!flags.mode.empty())
+    out.settings.mode =
+        flags.mode == "observe" ? config::ClusterMode::kObserve : config::ClusterMode::kSchedule;
   ConfigCheck check(out, loaded.settings.source);
   if (running != nullptr) check.keep_what_needs_a_restart(*running);
   if (out.settings.data_dir.empty()) {

@@ -28,6 +28,9 @@ Log& the_log() {
   return log;
 }
 
+constexpr std::array kLevels = {spdlog::level::debug, spdlog::level::info, spdlog::level::warn,
+                                spdlog::level::err, spdlog::level::off};
+
 /// systemd names the device and inode of the stream that goes to its journal.
 bool goes_to_journald() {
   const char* named = std::getenv("JOURNAL_STREAM");
@@ -38,12 +41,12 @@ bool goes_to_journald() {
 
 }  // namespace
 
-void configure_log(const std::string& level, const std::string& format) {
+void configure_log(LogLevel level, config::LogFormat format) {
   Log& log = the_log();
   const std::lock_guard lock(log.mutex);
-  log.json = format == "json";
-  log.journald = format == "auto" && goes_to_journald();
-  log.logger.set_level(spdlog::level::from_str(level));
+  log.json = format == config::LogFormat::kJson;
+  log.journald = format == config::LogFormat::kAuto && goes_to_journald();
+  log.logger.set_level(kLevels[static_cast<std::size_t>(level)]);
   log.logger.set_pattern(log.json ? R"({"time":"%Y-%m-%dT%H:%M:%S.%eZ","level":"%l","message":%v})"
                          : log.journald ? "%v"
                                         : "%Y-%m-%dT%H:%M:%S.%eZ %-7l %v",
@@ -51,8 +54,6 @@ void configure_log(const std::string& level, const std::string& format) {
 }
 
 void write_log(LogLevel level, const std::string& text) {
-  constexpr std::array kLevels = {spdlog::level::debug, spdlog::level::info, spdlog::level::warn,
-                                  spdlog::level::err};
   constexpr std::array kPriorities = {"<7>", "<6>", "<4>", "<3>"};  // sd-daemon(3)
   const auto at = static_cast<std::size_t>(level);
   Log& log = the_log();

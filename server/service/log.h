@@ -2,15 +2,15 @@
 // The log of a server, on stderr. Any thread. spdlog stays behind this header.
 #pragma once
 
-#include <cstdint>
 #include <string>
+
+#include "config/server_settings.h"
 
 namespace tessera::server {
 
-enum class LogLevel : std::uint8_t { kDebug, kInfo, kWarning, kError };
+using config::LogLevel;
 
-/// The values of `log.level` and `log.format`.
-void configure_log(const std::string& level, const std::string& format);
+void configure_log(LogLevel level, config::LogFormat format);
 /// One line: control characters of `text` are escaped.
 void write_log(LogLevel level, const std::string& text);
 

@@ -96,7 +96,7 @@ class Service::State {
     Metrics::Gauges gauges{
         queue_usage_with_kai(shared_.catalogue.state(false), *surveys_.reasons()),
         surveys_.room(),
-        shared_.settings()->per_domain == "true",
+        shared_.settings()->per_domain,
         shared_.writable,
         shared_.reloaded,
         {{"reader", reader_.depth()},

@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "config/explain.h"
+#include "config/keys.h"
 #include "config/schema.h"
 #include "config/view.h"
 #include "ingest/reader/load_settings.h"
@@ -87,15 +89,15 @@ LoadedSettings with_field(const std::string& path, const std::string& value) {
 
 TEST(Settings, EveryFieldOfTheSchemaTakesItsChoicesOrTheEndsOfItsRange) {
   for (const ProfileField& field : profile_fields()) {
-    if (field.form != ProfileField::Form::kPlain) continue;
-    ASSERT_EQ(field.choices.empty(), field.range.has_value()) << field.path;
+    const Form& form = field.form;
+    if (form.type == Form::Type::kChoices) continue;
     std::vector<std::pair<std::string, std::int64_t>> values;
-    for (const std::string& choice : field.choices) {
+    for (const std::string& choice : form.choices) {
       values.emplace_back(choice, static_cast<std::int64_t>(values.size()));
     }
-    if (field.range) {
-      for (const std::int64_t end : {field.range->least, field.range->most})
-        values.emplace_back(std::to_string(end), end);
+    if (form.choices.empty()) {
+      for (const std::int64_t end : {form.range.least, form.range.most})
+        values.emplace_back(form.words(end)[0], end);
     }
     for (const auto& [text, value] : values) {
       const LoadedSettings loaded = with_field(field.path, text);
@@ -118,8 +120,8 @@ TEST(Settings, ListsAndDurationsAreWrittenAsTheyAreRead) {
 
 TEST(Settings, ANumberBesideItsRangeIsRefusedAndTheDefaultStays) {
   for (const ProfileField& field : profile_fields()) {
-    if (!field.range) continue;
-    for (const std::int64_t value : {field.range->least - 1, field.range->most + 1}) {
+    if (!field.form.choices.empty()) continue;
+    for (const std::int64_t value : {field.form.range.least - 1, field.form.range.most + 1}) {
       const LoadedSettings loaded = with_field(field.path, std::to_string(value));
       ASSERT_EQ(loaded.errors.size(), 1u) << field.path << ": " << value;
       EXPECT_EQ(field.get(*loaded.settings.find_profile("x")), field.get(default_profile()));
@@ -235,16 +237,16 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
       {"a key of a later version", "maintenanceWindows: {}\n",
        "config.yaml:3:1: maintenanceWindows: unknown field"},
       {"too long a half-life", "admissionFairSharing: {usageHalfLifeTime: 8761h}\n",
-       "config.yaml:3:43: admissionFairSharing.usageHalfLifeTime: expected a duration from 0s to "
-       "8760h"},
+       "config.yaml:3:43: admissionFairSharing.usageHalfLifeTime: \"8761h\" is not a time from 0s "
+       "to 8760h"},
       {"a negative weight", "admissionFairSharing: {resourceWeights: {cpu: -1}}\n",
        "config.yaml:3:47: admissionFairSharing.resourceWeights.cpu: expected a number from 0 to "
        "1000"},
       {"a misspelt limit", "server: {limits: {maxWatchs: 1}}\n",
        "config.yaml:3:19: server.limits.maxWatchs: unknown field (did you mean \"maxWatches\"?)"},
       {"a time without its unit", "store: {retainJournal: 30}\n",
-       "config.yaml:3:24: store.retainJournal: \"30\" is not a length of time (right: 2ms, 10s, "
-       "5m, 30d)"},
+       "config.yaml:3:24: store.retainJournal: \"30\" is not a time of at least 1ms (write whole "
+       "numbers with the units d, h, m, s and ms, as in 1d12h)"},
       {"unknown parent", "profiles:\n- name: x\n  extends: kueue-0.20\n",
        "config.yaml:4:3: profiles[0].extends: no profile \"kueue-0.20\" (did you mean "
        "\"kueue-0.19\"?)"},
@@ -279,13 +281,13 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
        "config.yaml:3:54: resources.transformations[0].strategy: \"Retian\" is not one of Retain, "
        "Replace (did you mean \"Retain\"?)"},
       {"transformation of nothing", "resources: {transformations: [{strategy: Retain}]}\n",
-       "config.yaml:3:31: resources.transformations[0].input: names the resource to transform"},
+       "config.yaml:3:31: resources.transformations[0].input: is missing"},
       {"a resource transformed twice",
        "resources: {transformations: [{input: cpu}, {input: cpu}]}\n",
-       "config.yaml:3:45: resources.transformations[1].input: \"cpu\" is transformed twice"},
+       "config.yaml:3:53: resources.transformations[1].input: \"cpu\" is transformed twice"},
       {"a factor that is no quantity",
        "resources: {transformations: [{input: cpu, outputs: {x: 4x}}]}\n",
-       "config.yaml:3:57: resources.transformations[0].outputs[\"x\"]: \"4x\" is not a quantity"},
+       "config.yaml:3:57: resources.transformations[0].outputs.x: \"4x\" is not a quantity"},
       {"wrong type", "profiles: {name: x}\n", "config.yaml:3:11: profiles: expected a list"},
       {"no number", "profiles:\n- name: x\n  index:\n    maxKeys: many\n",
        "config.yaml:6:14: profiles[0].index.maxKeys: \"many\" is not a whole number"},
@@ -339,14 +341,12 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
        "config.yaml:3:17: shards.level: expected a text"},
       {"a text for shards", "shards: rack\n", "config.yaml:3:9: shards: expected a map"},
       {"a timeout without a unit", "waitForPodsReady: {timeout: 300}\n",
-       "config.yaml:3:29: waitForPodsReady.timeout: \"300\" is not a time to wait (right: 5m, "
-       "1h30m, 90s)"},
+       "config.yaml:3:29: waitForPodsReady.timeout: \"300\" is not a time of at least 1ms (write "
+       "whole numbers with the units d, h, m, s and ms, as in 1d12h)"},
       {"no time to wait", "waitForPodsReady: {timeout: 0s}\n",
-       "config.yaml:3:29: waitForPodsReady.timeout: \"0s\" is not a time to wait (right: 5m, "
-       "1h30m, "
-       "90s)"},
+       "config.yaml:3:29: waitForPodsReady.timeout: \"0s\" is not a time of at least 1ms"},
       {"no timeout", "waitForPodsReady: {}\n",
-       "config.yaml:3:19: waitForPodsReady.timeout: says how long pods may take (right: 5m)"},
+       "config.yaml:3:19: waitForPodsReady.timeout: is missing"},
       {"misspelt strategy of requeuing",
        "waitForPodsReady: {timeout: 5m, requeueingStrategy: {}}\n",
        "config.yaml:3:33: waitForPodsReady.requeueingStrategy: unknown field (did you mean "
@@ -354,7 +354,7 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
       {"misspelt timestamp",
        "waitForPodsReady: {timeout: 5m, requeuingStrategy: {timestamp: Evction}}\n",
        "config.yaml:3:64: waitForPodsReady.requeuingStrategy.timestamp: \"Evction\" is not one of "
-       "Eviction, Creation (did you mean \"Eviction\"?)"},
+       "Creation, Eviction (did you mean \"Eviction\"?)"},
       {"fewer than no seconds",
        "waitForPodsReady: {timeout: 5m, requeuingStrategy: {backoffBaseSeconds: -1}}\n",
        "config.yaml:3:73: waitForPodsReady.requeuingStrategy.backoffBaseSeconds: -1 is not between "
@@ -366,6 +366,46 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
     ASSERT_EQ(loaded.errors.size(), 1u) << c.name;
     EXPECT_EQ(loaded.errors[0].text(), c.error) << c.name;
   }
+}
+
+/// Returns a file that gives the key this value, inside one item of each list on its path.
+std::string file_with(const std::string& path, const std::string& value) {
+  std::string before, after;
+  const Key* key = &root_key();
+  std::size_t from = 0;
+  for (std::size_t dot = 0; (dot = path.find('.', from)) != std::string::npos; from = dot + 1) {
+    key = key->find(path.substr(from, dot - from));
+    const bool is_list = key->form.type == Form::Type::kMaps;
+    before += key->name + (is_list ? ": [{" : ": {");
+    after.insert(0, is_list ? "}]" : "}");
+  }
+  return before + path.substr(from) + ": " + value + after + "\n";
+}
+
+TEST(Keys, EachCanBeExplainedAndItsMisspellingIsRefused) {
+  int keys = 0;
+  for_each_key([&](const Key& key, const std::string& path) {
+    ++keys;
+    const Result<std::string> text = explain(path);
+    ASSERT_TRUE(text) << path;
+    EXPECT_THAT(*text, testing::HasSubstr(path));
+    const std::vector<Error> errors = parse(file_with(path + "x", "1")).errors;
+    ASSERT_FALSE(errors.empty()) << path;
+    EXPECT_EQ(errors[0].message, "unknown field (did you mean \"" + key.name + "\"?)");
+  });
+  EXPECT_GT(keys, 150);
+}
+
+TEST(Keys, EveryDurationTakesBothForms) {
+  for_each_key([&](const Key& key, const std::string& path) {
+    if (key.form.type != Form::Type::kDuration) return;
+    for (const char* time : {"1.5h", "0d90m"}) {
+      for (const Error& each : parse(file_with(path, time)).errors)
+        EXPECT_THAT(each.where.field, testing::Not(testing::EndsWith(key.name))) << each.text();
+    }
+  });
+  EXPECT_EQ(parse("waitForPodsReady: {timeout: 1.5h}\n").settings.pods_ready->timeout,
+            90 * 60 * kNanosPerSecond);
 }
 
 TEST(Settings, TheValidRestSurvives) {

@@ -38,8 +38,7 @@ RaceTree standing_json(const Standing& each, const config::Profile& baseline) {
   const config::Profile& profile = *each.profile;
   RaceTree changes = RaceTree::object();
   for (const config::ProfileField* field : config::differences(profile, baseline)) {
-    const bool is_text = field->form != config::ProfileField::Form::kPlain ||
-                         (!field->range && field->choices[0] != "false");
+    const bool is_text = field->form.type != config::Form::Type::kNumber && !field->form.is_flag();
     const std::string value = field->written(profile);
     changes[field->path] = is_text ? RaceTree(value) : RaceTree::parse(value);
   }

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "config/keys.h"
 #include "ingest/reader/load_settings.h"
 #include "topology/nodes/amounts.h"
 #include "topology/text/nearest.h"
@@ -45,12 +46,11 @@ config::Profile point_of(const Space& space, std::int64_t number) {
 std::vector<std::int64_t> read_axis(config::ValueReader& file, reader::Value value,
                                     const std::string& path, const config::ProfileField& field) {
   std::vector<std::int64_t> values;
-  if (value.is(reader::Type::kMap) && field.range &&
-      field.form == config::ProfileField::Form::kPlain) {
+  if (value.is(reader::Type::kMap) && field.form.type == config::Form::Type::kNumber) {
     if (!file.is_map(value, path, {"min", "max", "step"}, {"min", "max"})) return {};
-    const auto least = file.number(value["min"], path + ".min", *field.range);
+    const auto least = file.number(value["min"], path + ".min", field.form.range);
     const auto most = file.number(value["max"], path + ".max",
-                                  {least.value_or(field.range->least), field.range->most});
+                                  {least.value_or(field.form.range.least), field.form.range.most});
     const auto step =
         value["step"] ? file.number(value["step"], path + ".step", {1, kMostInSpace}) : 1;
     if (!least || !most || !step) return {};
@@ -61,7 +61,7 @@ std::vector<std::int64_t> read_axis(config::ValueReader& file, reader::Value val
     const bool is_list = value.is(reader::Type::kSequence);
     if (is_list && value.size() == 0) file.report(value, path, "the list is empty");
     for (const reader::Value each : is_list ? file.entries(value, path) : std::vector{value}) {
-      if (const auto read = file.profile_value(each, path, field)) values.push_back(*read);
+      if (const auto read = file.in_form(each, path, field.form)) values.push_back(*read);
     }
   }
   if (std::ssize(values) > kMostOnAxis)
@@ -75,7 +75,7 @@ void read_axes(config::ValueReader& file, reader::Value map, const std::string& 
   for (reader::Value value = map.first(); value; value = value.next()) {
     const std::string key = prefix + std::string(value.key());
     const config::ProfileField* field = config::find_profile_field(key);
-    if (field != nullptr && field->form == config::ProfileField::Form::kList) {
+    if (field != nullptr && field->form.type == config::Form::Type::kChoices) {
       file.report(value, key, "cannot be tuned");
       continue;
     }
@@ -85,7 +85,8 @@ void read_axes(config::ValueReader& file, reader::Value map, const std::string& 
                       [&](const auto& axis) { return axis.field == field; }))
         file.report(value, path + "." + key, "is set twice");
       grid.axes.push_back({field, read_axis(file, value, path + "." + key, *field)});
-    } else if (value.is(reader::Type::kMap) && !config::profile_field_names(key + ".").empty()) {
+    } else if (value.is(reader::Type::kMap) &&
+               config::root_key().find("profiles")->find(key) != nullptr && field == nullptr) {
       read_axes(file, value, path, key + ".", grid);
     } else {
       std::vector<std::string> known{"extends"};

@@ -400,7 +400,7 @@ Directive Supervisor::ending(const core::WorkloadState& gang, const core::NextSt
 Directive Supervisor::go_on(const core::WorkloadState& gang, const core::NextStep& next,
                             const core::GangCondition& condition) {
   const bool only_batch_jobs =
-      shared_.waits_for_ready && shared_.settings.pods_ready_scope != "All";
+      shared_.waits_for_ready && shared_.settings.pods_ready_scope != config::PodsReadyScope::kAll;
   const bool start_matters =
       shared_.waits_for_ready || core::uses_handovers(*gang.workload, shared_.profile);
   if (start_matters && !gang.started &&
@@ -422,7 +422,8 @@ Directive Supervisor::go_on(const core::WorkloadState& gang, const core::NextSte
 
 /// Returns a steady time, or INT64_MAX if no limit is enforced now.
 std::int64_t Supervisor::end_of_time_limit(const core::WorkloadState& gang) const {
-  if (!gang.overdue && shared_.settings.max_exec_time != "Always") return INT64_MAX;
+  if (!gang.overdue && shared_.settings.max_exec_time != config::MaxExecTime::kAlways)
+    return INT64_MAX;
   const std::int64_t recorded =
       gang.overdue ? gang.facts.enforced_limit(gang.workload->limit) : gang.facts.max_exec_time;
   const std::int64_t limit = core::smaller_limit(recorded, labeled_limit(mirror_, *gang.workload));

@@ -46,7 +46,7 @@ Request Lease::write_request(const Seen& old, const std::string& holder) const {
                                         : api::json_of(old.text);
   // `tessera delegate` learns from this whether a leader would decide for the queue.
   lease["metadata"]["annotations"][core::kDelegationMark] =
-      settings_.suspended_jobs == "Manage" ? "" : settings_.scheduler_name;
+      settings_.suspended_jobs == config::SuspendedJobs::kManage ? "" : settings_.scheduler_name;
   lease["metadata"]["annotations"].erase(kUnsavedUseAnnotation);
   if (const std::int64_t since = unsaved_use_since_)
     lease["metadata"]["annotations"][kUnsavedUseAnnotation] = ingest::timestamp_text(since);

@@ -20,7 +20,7 @@ inline const std::string kWorkloads = "/apis/kueue.x-k8s.io/v1beta2/namespaces/d
 /// Two racks; job a holds the first, and job big fits nowhere.
 struct Routes : testing::Test {
   void start() {
-    server::configure_log("error", "text");
+    server::configure_log(config::LogLevel::kError, config::LogFormat::kText);
     options.failpoint = [this](std::string_view point) {
       if (point == "append") const std::lock_guard wait(disk);
     };

@@ -5,7 +5,10 @@
 
 namespace tessera::simulation {
 
-Cluster::Cluster(std::uint64_t seed) : loop(seed) { tessera::server::configure_log("off", "text"); }
+Cluster::Cluster(std::uint64_t seed) : loop(seed) {
+  tessera::server::configure_log(tessera::config::LogLevel::kOff,
+                                 tessera::config::LogFormat::kText);
+}
 
 void Cluster::add_rack(const std::string& rack, std::int64_t nodes, const std::string& pool) {
   for (std::int64_t i = 0; i < nodes; ++i)

@@ -6,7 +6,7 @@ namespace tessera::simulation {
 RareEvents::RareEvents(Cluster& cluster, Sometime sometime, ReplicaOptions& options)
     : cluster_(cluster), sometime_(std::move(sometime)) {
   if (loop_.percent(25)) options.configuration += "waitForPodsReady: {timeout: 2m}";
-  options.settings.pods_ready_scope = "BatchJobs";
+  options.settings.pods_ready_scope = config::PodsReadyScope::kBatchJobs;
   if (loop_.percent(30)) {
     sometime_([this] {
       delete_definition("priorityclasses", "p" + std::to_string(loop_.between(1, 3)));

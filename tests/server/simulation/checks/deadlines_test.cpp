@@ -90,7 +90,7 @@ TEST_F(Deadlines, OnlyBatchJobsMustGetReadyUnderTheChartsScope) {
   add_job({"train", 1});
   add_stateful_set({"db", 1});
   ReplicaOptions options{.configuration = "waitForPodsReady: {timeout: 1m}"};
-  options.settings.pods_ready_scope = "BatchJobs";
+  options.settings.pods_ready_scope = config::PodsReadyScope::kBatchJobs;
   serve(options);
   EXPECT_THAT(says("train"), AllOf(StartsWith("Admitted PodsNotReady: pod train-0"),
                                    HasSubstr("ImagePullBackOff")));
@@ -259,7 +259,7 @@ TEST_F(Deadlines, ARemovedTimeLimitHoldsUntilTheNextAdmission) {
 TEST_F(Deadlines, TheTimeLimitCanBeEnforcedAlways) {
   add_job({.name = "short", .limit_seconds = 60});
   ReplicaOptions options;
-  options.settings.max_exec_time = "Always";
+  options.settings.max_exec_time = config::MaxExecTime::kAlways;
   serve(options);
   run(50);
   EXPECT_THAT(running("short"), SizeIs(1));

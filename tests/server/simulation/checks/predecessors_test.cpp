@@ -48,7 +48,7 @@ TEST_F(Predecessors, AJobOfKueueKeepsItsQuotaAndANewPodPassesKueuesGate) {
   add_job({"next", 2, Way::kSuspend});
   server.install("workloads");
   ReplicaOptions options;
-  options.settings.suspended_jobs = "Manage";
+  options.settings.suspended_jobs = config::SuspendedJobs::kManage;
   expect_adoption(options);
 }
 

@@ -91,7 +91,7 @@ TEST_F(Successors, GetNothingFromAJobWhosePodsNeverRan) {
 }
 
 TEST_F(Successors, GetNothingFromAJobThatWasStoppedAtItsLimit) {
-  options.settings.max_exec_time = "Always";
+  options.settings.max_exec_time = config::MaxExecTime::kAlways;
   train({.name = "train", .pods = 3, .limit_seconds = 60});
   run(80);
   ASSERT_THAT(running("train"), IsEmpty());
