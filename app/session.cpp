@@ -131,7 +131,10 @@ void tell_missing_gpus(const ingest::Loaded& input, const std::vector<std::size_
   for (const core::Workload* workload : decided(input, list)) {
     if (workload->total_gpus() == 0) continue;
     messages.warning("no node has nvidia.com/gpu, but " + ingest::full_name(*workload) +
-                     " asks for it: does the device plugin run?");
+                     " asks for it: " +
+                     (workload->origin.kind == ingest::kSlurmJobKind
+                          ? "do the nodes have a Gres such as gpu:4 in Slurm's files?"
+                          : "does the device plugin run?"));
     return;
   }
 }

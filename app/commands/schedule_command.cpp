@@ -342,6 +342,10 @@ bool write_answer(core::OfflineScheduler& engine, const Answer& answer, const Se
     }
     return good;
   }
+  if (format == "slurm" && !session.input->errors.empty()) {
+    messages.note("no options are printed, because the input has errors: nodes may be in use");
+    return good;
+  }
   if (format == "slurm") {
     const std::vector<std::size_t>& asked = session.input->to_place;
     std::vector<Decision> own = answer.decisions;

@@ -21,6 +21,7 @@
 #include "ingest/load/trace.h"
 #include "ingest/load/unknown_kinds.h"
 #include "ingest/reader/reader.h"
+#include "ingest/slurm/job_records.h"
 #include "ingest/slurm/slurm_input.h"
 #include "topology/nodes/planned_taint.h"
 #include "topology/text/nearest.h"
@@ -54,6 +55,14 @@ std::optional<PastTimes> past_of(const reader::Object& line) {
   if (is("Workload")) return times_of_workload(line.root);
   if (is("Job") && line.root["metadata"]["creationTimestamp"]) return times_of_job(line.root);
   return std::nullopt;
+}
+
+/// Says what to do with a file that is no trace, or returns an empty text.
+std::string other_form_of(const reader::Object& line) {
+  if (line.root["workload"]) return {};
+  if (line.root["classes"]) return "this is a mix, and no trace: pass it with --mix";
+  if (!line.root["job_id"]) return {};
+  return std::string("Slurm's JSON is not read as a history (right: ") + slurm::kSacctCommand + ")";
 }
 
 }  // namespace
@@ -185,6 +194,10 @@ std::optional<ObjectHeader> Loader::State::type_of(const reader::Object& object)
 /// Returns false for a line of a trace. Other objects get one error for each file and kind.
 bool Loader::State::refuse_other_history(const reader::Object& line) {
   const std::string_view kind = line.root["kind"] ? line.root["kind"].text() : line.list_kind;
+  if (const std::string other = other_form_of(line); !other.empty()) {
+    if (refused_histories_.emplace(line.file, "").second) refuse(line, line.root, "", other);
+    return true;
+  }
   if (kind.empty() || line.root["time"] || line.root["workload"]) return false;
   if (refused_histories_.emplace(line.file, kind).second)
     refuse(line, line.root, "kind",

@@ -2,6 +2,7 @@
 #include "ingest/slurm/sbatch.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "ingest/fields/field_text.h"
 #include "topology/text/nearest.h"
@@ -216,6 +217,27 @@ std::string SbatchOptions::add(const std::vector<std::string>& words, int line) 
     if (!fault_) fault_ = std::move(fault.error);
   }
   return {};
+}
+
+void SbatchOptions::add_environment() {
+  // Each entry is the name of a variable after SBATCH_, and its option if that is spelled
+  // otherwise.
+  constexpr std::string_view kVariables =
+      "ARRAY_INX=array BATCH CLUSTERS CONSTRAINT CORE_SPEC CPUS_PER_GPU DELAY_BOOT DISTRIBUTION "
+      "EXCLUSIVE GPUS GPUS_PER_NODE GPUS_PER_SOCKET GPUS_PER_TASK GRES GRES_FLAGS HINT JOB_NAME "
+      "MEM_PER_CPU MEM_PER_GPU MEM_PER_NODE=mem NETWORK OVERCOMMIT PARTITION QOS "
+      "REQ_SWITCH=switches RESERVATION SEGMENT_SIZE=segment SPREAD_JOB THREAD_SPEC "
+      "THREADS_PER_CORE "
+      "TIMELIMIT=time TRES_PER_TASK";
+  for (const std::string& entry : split(kVariables, " ")) {
+    const std::vector<std::string> names = split(entry, "=");
+    const char* value = std::getenv(("SBATCH_" + names[0]).c_str());
+    if (value == nullptr) continue;
+    std::string option = "--" + lower_case(names.back());
+    std::replace(option.begin(), option.end(), '_', '-');
+    const bool is_plain = option == "--exclusive" && std::string_view(value) == "exclusive";
+    add({option + "=" + (is_plain ? "" : value)}, 1);
+  }
 }
 
 void SbatchOptions::add_script(const Site& site, Lines script) {

@@ -18,6 +18,8 @@ class SbatchOptions {
  public:
   /// Returns the first word that is no option, which names the script; else empty.
   std::string add(const std::vector<std::string>& words, int line);
+  /// Adds the variables SBATCH_* of this process that can change where a job runs.
+  void add_environment();
   void add_script(const Site& site, Lines script);
   /// Those of the command line go before those of the script.
   void add_defaults(const SbatchOptions& script);

@@ -47,6 +47,19 @@ void name_jobs(std::deque<Job>& jobs) {
   }
 }
 
+void warn_of_history_without_gpus(const Site& site) {
+  const auto has_gpus = [](const Amounts& each) { return each.get(topology::gpu_resource()) > 0; };
+  const std::vector<topology::NodeRecord>& nodes = site.context.inventory.nodes;
+  const bool records_gpus = std::any_of(site.jobs.begin(), site.jobs.end(),
+                                        [&](const Job& each) { return has_gpus(each.per_job); });
+  if (!site.jobs.empty() && !records_gpus &&
+      std::any_of(nodes.begin(), nodes.end(),
+                  [&](const auto& each) { return has_gpus(each.allocatable); }))
+    site.warn(
+        "no job of the history has GPUs, so all GPUs count as idle: Slurm records them only if "
+        "AccountingStorageTRES in slurm.conf lists gres/gpu");
+}
+
 ObjectHeader header_of(const Job& job, const core::Workload& workload) {
   ObjectHeader header;
   header.api_version = workload.origin.api_version;
@@ -120,6 +133,7 @@ void SlurmInput::add_jobs(std::optional<std::int64_t> now, const std::function<v
   if (history) std::erase_if(site.jobs, [](const Job& job) { return !job.of_history; });
   if (history && site.jobs.empty() && site.history_fault.empty())
     site.history_fault = "no job is in the history";
+  if (history) warn_of_history_without_gpus(site);
   name_jobs(site.jobs);
   std::map<std::string, std::size_t> written;  // Workloads that `-o json` made of jobs
   for (std::size_t i = 0; i < objects.size(); ++i) {

@@ -44,7 +44,8 @@ TextForm table_form(std::string_view header) {
   const auto has = [&](const char* name) {
     return std::find(names.begin(), names.end(), name) != names.end();
   };
-  if (has("JobID") || has("JobIDRaw")) return TextForm::kSacct;
+  const bool has_other_delimiter = header.starts_with("JobID,") || header.starts_with("JobID;");
+  if (has("JobID") || has("JobIDRaw") || has_other_delimiter) return TextForm::kSacct;
   if (has("JOBID")) return TextForm::kJobs;
   return has("NODELIST") || has("HOSTNAMES") ? TextForm::kSinfo : TextForm::kOther;
 }
@@ -173,6 +174,12 @@ bool is_empty_script(Lines script) {
   return true;
 }
 
+/// Returns true if these lines of a script begin a here-document or leave a quote open.
+bool has_open_text(std::string_view lines) {
+  return lines.find("<<") != std::string_view::npos ||
+         std::count(lines.begin(), lines.end(), '"') % 2 == 1;
+}
+
 /// The topology of "scontrol show topology NAME", or the partition of "sinfo -p NAME"; else empty.
 std::string subject_of(const std::vector<std::string>& words) {
   for (std::size_t i = 1; i + 1 < words.size(); ++i) {
@@ -194,8 +201,10 @@ void read_form(Site& site, TextForm form, const Lines& text, const std::string& 
   if (form != TextForm::kScript) return read_table(site, text, form == TextForm::kSacct, subject);
   if (is_empty_script(text))
     Field().refuse("a command or an #SBATCH line: the script is empty, and is no job");
-  SbatchOptions options;
-  options.add_script(site, text);
+  SbatchOptions options, script;
+  script.add_script(site, text);
+  if (site.role == Role::kRequest) options.add_environment();
+  options.add_defaults(script);
   options.submit(site, site.file, 1);
 }
 
@@ -258,10 +267,11 @@ class SessionReader {
 
 bool read_text_form(Site& site, std::string_view text) {
   Lines lines{text};
-  // A .sh with #SBATCH behind its commands may be one that writes scripts.
+  const std::size_t directive = text.starts_with("#!") ? text.find("\n#SBATCH") : std::string::npos;
+  const bool may_write_scripts =
+      site.file.ends_with(".sh") && has_open_text(text.substr(0, directive));
   const bool named = site.file.ends_with(".sbatch") || site.file.ends_with(".slurm") ||
-                     (text.starts_with("#!") && !site.file.ends_with(".sh") &&
-                      text.find("\n#SBATCH") != std::string_view::npos);
+                     (directive != std::string::npos && !may_write_scripts);
   const TextForm form = named ? TextForm::kScript : form_of(lines);
   if (form == TextForm::kOther) return false;
   // Old files hold names and comments in other encodings. What is kept must be UTF-8.

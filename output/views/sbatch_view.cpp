@@ -156,7 +156,9 @@ std::vector<std::string> write_sbatch_options(const core::ClusterView& cluster,
   std::vector<std::string> notes;
   for (const core::Decision& decision : decisions) {
     const core::Workload& workload = cluster.workload(decision.workload);
-    if (decision.outcome != core::Outcome::kPlaced) {
+    if (!workload.invalid.empty()) {
+      notes.push_back(ingest::full_name(workload) + " gets no line: " + workload.invalid[0].text());
+    } else if (decision.outcome != core::Outcome::kPlaced) {
       notes.push_back(ingest::full_name(workload)
                           .append(" gets no line: ")
                           .append(core::outcome_name(decision.outcome))
