@@ -52,6 +52,7 @@ struct InputFlags {
   ingest::Keep keep = ingest::Keep::kNothing;
   /// Under every profile, an elastic Job with a level and a pod set group with slices are errors.
   bool like_kueue = false;
+  std::string namespace_name = {};         // It is for the objects of -f that name none.
   std::optional<config::Dialect> dialect;  // in place of kinds.dialect
   bool tells_errors = true;  // If it is false, the command reports faulty objects itself.
 

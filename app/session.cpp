@@ -328,6 +328,7 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
     if (!input.now.empty()) loader.suppose_time(read_now(input));
     loader.change_trace(input.trace_options);
     for (const config::Settings& each : further) loader.also_with(each);
+    loader.suppose_namespace(input.namespace_name);
     if (dump)
       loader.read_text(dump->objects, input.snapshot.empty() ? "server" : input.snapshot,
                        ingest::Role::kState);

@@ -383,6 +383,7 @@ void add_explain(CLI::App& app, Run& run) {
   add_run_flags(*command, flags->run);
   command->footer(kExplainExamples);
   command->callback([flags, &run] {
+    flags->input.namespace_name = flags->namespace_name;
     run = [flags] {
       return show_and_watch(flags->input.server, flags->input.watch,
                             [&] { return explain(*flags); });

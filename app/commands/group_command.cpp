@@ -147,7 +147,10 @@ void add_group(CLI::App& app, Run& run) {
       ->type_name("NS/NAME");
   add_run_flags(*command, flags->run);
   command->footer(kGroupExamples);
-  command->callback([flags, &run] { run = [flags] { return show_groups(*flags); }; });
+  command->callback([flags, &run] {
+    flags->input.namespace_name = flags->namespace_name;
+    run = [flags] { return show_groups(*flags); };
+  });
 }
 
 }  // namespace tessera::app

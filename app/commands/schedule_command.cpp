@@ -79,7 +79,9 @@ void narrow(const ScheduleFlags& flags, const ingest::WhatIf& what_if, Session& 
   std::vector<std::size_t>& list = session.input->to_place;
   const std::vector<bool> chosen =
       chosen_workloads(session, flags.namespace_name, flags.only, messages, exit);
-  std::erase_if(list, [&](std::size_t i) { return !chosen[i]; });
+  const std::size_t hidden = std::erase_if(list, [&](std::size_t i) { return !chosen[i]; });
+  if (hidden > 0 && list.empty() && flags.only.empty())
+    messages.warning("no workload of -f is in the namespace " + flags.namespace_name);
   if (!what_if.any()) return;
   ingest::add_asked_levels(*session.input, what_if);
   const auto resolved = ingest::resolve_levels(what_if, inventory);
@@ -286,9 +288,9 @@ std::string json_list(core::OfflineScheduler& engine, const Answer& answer, cons
 }
 
 std::string time_text(std::int64_t nanoseconds) {
-  constexpr std::int64_t kMicro = 1000, kMilli = 1'000'000;
-  if (nanoseconds < 10 * kMilli) return std::to_string(nanoseconds / kMicro) + " us";
-  return std::to_string(nanoseconds / kMilli) + " ms";
+  const std::int64_t hundredths = nanoseconds / 10'000;
+  return std::to_string(hundredths / 100) + "." + std::to_string(100 + hundredths % 100).substr(1) +
+         " ms";
 }
 
 std::string table(core::OfflineScheduler& engine, const Answer& answer, const Session& session,
@@ -496,8 +498,9 @@ void add_schedule(CLI::App& app, Run& run) {
   add_cluster_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_profile_flag(*command, flags->input);
-  command->add_option("-n,--namespace", flags->namespace_name,
-                      "Use only the workloads of this namespace");
+  command->add_option(
+      "-n,--namespace", flags->namespace_name,
+      "Use only the workloads of this namespace. Those of -f that name none get it");
   command->add_flag("-A,--all-namespaces", flags->all_namespaces,
                     "Use the workloads of all namespaces (the default)");
   add_output_flag(*command, flags->output,
@@ -531,6 +534,7 @@ void add_schedule(CLI::App& app, Run& run) {
   add_run_flags(*command, flags->run);
   command->footer(kScheduleExamples);
   command->callback([flags, &run] {
+    flags->input.namespace_name = flags->namespace_name;
     run = [flags] {
       if (flags->all_namespaces && !flags->namespace_name.empty()) {
         throw UsageError("-A and -n exclude each other");

@@ -155,6 +155,16 @@ Mix read_mix(const std::string& name, std::vector<Error>& errors) {
   return mix;
 }
 
+namespace {
+
+std::string slice_hint(const ingest::TraceRow& row, const ingest::RowCluster& cluster) {
+  if (row.slice <= cluster.rack_trays) return {};
+  return ": its slice has " + std::to_string(row.slice) + " nodes, and a rack has " +
+         std::to_string(cluster.rack_trays);
+}
+
+}  // namespace
+
 Result<Mix> fit_mix(Mix mix, const ingest::RowCluster& cluster) {
   const auto is_too_large = [&](const GangClass& each) {
     return !cluster.holds(cluster.gang_of(each.row));
@@ -166,7 +176,8 @@ Result<Mix> fit_mix(Mix mix, const ingest::RowCluster& cluster) {
       if (each.permanent > 0 && is_too_large(each))
         return fail(ErrorCode::kInvalidInput,
                     "a permanent gang of " + std::to_string(each.row.gpus) +
-                        " GPUs does not fit the racks of the cluster",
+                        " GPUs does not fit the racks of the cluster" +
+                        slice_hint(each.row, cluster),
                     each.where);
     }
   }

@@ -19,6 +19,11 @@ bool has_bare_name(const core::Workload& workload, std::string_view name) {
   return name == workload.origin.name;
 }
 
+bool is_replica_name(const core::Workload& workload, std::string_view name) {
+  const std::string shown = workload.origin.display();
+  return name == std::string_view(shown).substr(shown.find('/') + 1);
+}
+
 bool stands_for_job(const core::Workload& workload, std::string_view name) {
   return std::any_of(workload.jobs.begin(), workload.jobs.end(), [&](std::string_view job) {
     return name == job || name == job.substr(job.find('/') + 1);
@@ -73,7 +78,7 @@ std::string full_name(const core::Workload& workload) {
 
 std::vector<std::size_t> find_workloads(const core::Inventory& inventory, std::string_view name,
                                         std::string_view namespace_name) {
-  for (const auto is_named : {is_exact, has_bare_name, stands_for_job}) {
+  for (const auto is_named : {is_exact, has_bare_name, stands_for_job, is_replica_name}) {
     std::vector<std::size_t> found = matches(inventory, namespace_name, name, is_named);
     if (!found.empty()) return found;
   }

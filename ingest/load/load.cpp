@@ -18,6 +18,7 @@
 #include "ingest/load/asked_levels.h"
 #include "ingest/load/object_errors.h"
 #include "ingest/load/object_index.h"
+#include "ingest/load/provisioning_configs.h"
 #include "ingest/load/trace.h"
 #include "ingest/load/unknown_kinds.h"
 #include "ingest/reader/reader.h"
@@ -88,6 +89,7 @@ class Loader::State : public reader::Sink {
   bool keeps_fields = false;
   Keep keep = Keep::kNothing;
   std::optional<std::int64_t> now;
+  std::string request_namespace;
   std::uint64_t bytes = 0;
 
  private:
@@ -119,6 +121,7 @@ class Loader::State : public reader::Sink {
   std::string row_form_;
   slurm::SlurmInput slurm_{context_};
   UnknownKinds unknown_;
+  ProvisioningConfigs provisioning_;
   std::int64_t objects_ = 0;
   std::vector<std::string> notes_;
   std::map<std::string, std::string> kept_fields_;  // of Workloads of -f, by key
@@ -269,6 +272,7 @@ void Loader::State::apply(const reader::Object& object, Action action) {
   std::optional<ObjectHeader> header = type_of(object);
   if (!header) return;
   ++objects_;
+  if (provisioning_.take(context_, field_check_, *header, object.root)) return;
   const KindReader* kind = find_kind(header->group, header->kind);
   std::optional<Error> wrong = wrong_version(object, kind, *header);
   if (kind != nullptr && !wrong) return take(*kind, *header, object.root, action);
@@ -280,6 +284,9 @@ void Loader::State::apply(const reader::Object& object, Action action) {
 
 void Loader::State::take(const KindReader& kind, ObjectHeader& header, Value root, Action action) {
   const bool named = read_metadata(context_, header, root, kind.namespaced, kind.parts);
+  const bool lacks_namespace = kind.namespaced && root["metadata"]["namespace"].text().empty();
+  if (lacks_namespace && role == Role::kRequest && !request_namespace.empty())
+    header.namespace_name = request_namespace;
   if (action == Action::kDelete) {
     if (!header.name.empty()) index_.remove(kind, header);
     return;
@@ -329,6 +336,7 @@ void Loader::State::settle_cluster() {
   inventory.refused = index_.refused();
   index_.sweep(context_);
   field_check_.finish();
+  provisioning_.finish(context_);
   batch_.settle_cluster(cluster);
   const auto add_past = [&](slurm::PastJob job) {
     const auto times = trace_.times_of({job.arrived, job.started, job.ended, job.limit});
@@ -480,6 +488,10 @@ Loader::Loader(const config::Settings& settings, const reader::Cutting& cutting)
 Loader::~Loader() = default;
 
 void Loader::keep_fields() { states_[0]->keeps_fields = true; }
+
+void Loader::suppose_namespace(const std::string& name) {
+  for (const auto& state : states_) state->request_namespace = name;
+}
 
 void Loader::keep(Keep what) { states_[0]->keep = what; }
 

@@ -37,6 +37,8 @@ class Loader {
   /// Before anything is read: also reads everything with these settings, which outlive the loader.
   /// Each text is parsed once.
   void also_with(const config::Settings& settings);
+  /// After also_with(): gives this namespace to the objects of a request that name none.
+  void suppose_namespace(const std::string& name);
   /// Sets the time, in nanoseconds, from which Slurm jobs would run.
   void suppose_time(std::optional<std::int64_t> now) { now_ = now; }
 

@@ -98,7 +98,10 @@ UnknownKinds::Skipped UnknownKinds::finish(ReadContext& context) const {
     if (seen.first_of_request && skipped.of_request.size() < kKindsNamed) {
       skipped.of_request.push_back(
           {ErrorCode::kInvalidInput,
-           "-f holds no workload, and this kind is not read: " + kind_with_hint(api_version, kind),
+           "-f holds no workload, and this kind is not read: " + kind_with_hint(api_version, kind) +
+               (nearest_kind(split_api_version(api_version).group, kind).empty()
+                    ? " (a ResourceInterface can declare it: see --interface)"
+                    : ""),
            *seen.first_of_request});
     }
     if (kinds.size() > kKindsNamed) continue;

@@ -139,7 +139,8 @@ Spread spread_of(const ClusterView& cluster, const Decision& decision) {
     for (const solver::LeafPods& leaf : leaves) {
       const topology::DomainId domain = tree.domain_of(leaf.leaf);
       leaves_seen.insert(tree.path_text(domain));
-      if (level >= 0) groups.insert(tree.path_text(tree.ancestor(domain, level)));
+      const bool is_in_rack = level >= 0 && !tree.value(tree.ancestor(domain, level)).empty();
+      if (is_in_rack) groups.insert(tree.path_text(tree.ancestor(domain, level)));
     }
   }
   spread.groups = static_cast<std::int64_t>(groups.size());

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "ingest/groups/kai_terms.h"
 #include "model/reason.h"
 #include "output/text/preemption_text.h"
 #include "output/text/quota_text.h"
@@ -44,15 +45,20 @@ std::string missing_flavor_text(const ClusterView& cluster, const std::string& f
 
 /// "LocalQueue lq" or "ClusterQueue cq": a kind and a name.
 std::string missing_queue_text(const ClusterView& cluster, const Decision& decision,
-                               const Evidence& evidence, Form form) {
+                               const Evidence& evidence) {
   const std::size_t space = decision.detail.find(' ');
   if (space == std::string::npos) return decision.detail + " is not in the input";
   const std::string kind = decision.detail.substr(0, space);
   const std::string& own = workload_of(cluster, decision).namespace_name;
   const std::string name = decision.detail.substr(space + 1);
-  if (kind != "LocalQueue") return absent_text(cluster, kind, "", name, decision.detail);
-  if (was_refused(cluster, kind, own, name) ||
-      (form == Form::kShort && evidence.local_queues.empty()))
+  if (kind != "LocalQueue") {
+    const bool is_default = kind == "Queue" && name == ingest::kKaiDefaultQueue;
+    return absent_text(cluster, kind, "", name, decision.detail) +
+           (is_default ? ": name a queue with the label kueue.x-k8s.io/queue-name or "
+                         "kai.scheduler/queue"
+                       : "");
+  }
+  if (was_refused(cluster, kind, own, name))
     return absent_text(cluster, kind, own, name, decision.detail);
   return "namespace " + own + " has no LocalQueue \"" + name + "\"" +
          (evidence.local_queues.empty() ? ""
@@ -173,7 +179,7 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
     case Reason::kQueueMissing:
       return decision.detail.empty()
                  ? it + "names no queue (label kueue.x-k8s.io/queue-name or kai.scheduler/queue)"
-                 : missing_queue_text(cluster, decision, evidence, form);
+                 : missing_queue_text(cluster, decision, evidence);
     case Reason::kQueueStopped:
       return decision.detail + " is stopped";
     case Reason::kBehindHead:

@@ -267,9 +267,12 @@ std::string position_line(const core::Competition& competition) {
 /// Returns the first lines: the summary, the reason and the queue.
 std::string head_text(const ClusterView& cluster, const Decision& decision,
                       const Evidence& evidence, const ExplanationOptions& options) {
-  std::vector<std::string> lines{
-      cluster.workload(decision.workload).origin.display() +
-      (options.why_unscheduled.empty() ? " is placed." : " would be placed.")};
+  const bool lacks_nodes = std::any_of(decision.pod_sets.begin(), decision.pod_sets.end(),
+                                       std::mem_fn(&core::PodSetDecision::delayed));
+  const char* const placed = !options.why_unscheduled.empty() ? " would be placed."
+                             : lacks_nodes ? " has its quota, and waits for its nodes."
+                                           : " is placed.";
+  std::vector<std::string> lines{cluster.workload(decision.workload).origin.display() + placed};
   if (decision.outcome != Outcome::kPlaced)
     lines = summary(cluster, decision, evidence, options.verbose);
   if (const auto& predecessor = cluster.workload(decision.workload).status.predecessor;
