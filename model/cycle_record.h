@@ -44,6 +44,7 @@ struct ReservedStart {
   GangId gang{};
   std::int64_t time = 0;
   bool is_guess = false;             // the last gang that it waits for has no limit
+  bool needs_guess = false;          // Some gang that it waits for has none.
   std::vector<GangId> overdue = {};  // Once `time` has come, these gangs are still in its way.
   friend bool operator==(const ReservedStart&, const ReservedStart&) = default;
 };

@@ -103,6 +103,7 @@ struct WorkloadState {
   Reason reason = Reason::kNone;
   std::string message;  // empty: the reason says all that is known without an explanation
   std::int64_t starts_at = INT64_MIN;    // if it holds a reservation
+  bool start_is_guess = false;           // It waits there for a gang without a limit.
   Reason growth_reason = Reason::kNone;  // In a cluster, this says why it last failed to grow.
 
   std::int64_t generation = 1;

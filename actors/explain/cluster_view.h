@@ -32,6 +32,7 @@ struct ReservedHosts {
   std::shared_ptr<const Workload> holder;
   std::int64_t start = 0;
   std::vector<topology::CellId> cells;
+  bool is_guess = false;
 };
 
 class ClusterView {

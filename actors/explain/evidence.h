@@ -180,6 +180,8 @@ struct EstimatedStart {
   bool reserved = false;                                         // it is the holder of these hosts
   std::vector<std::shared_ptr<const Workload>> in_the_way = {};  // the last to end first
   std::vector<PodSetDecision> pod_sets = {};                     // empty: it follows a holder
+  std::shared_ptr<const EstimatedStart> by_limits =
+      {};  // Beside a guess, it fits then for certain.
 };
 
 /// A reservation keeps off only the gangs behind its holder.

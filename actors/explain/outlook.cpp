@@ -46,12 +46,14 @@ std::optional<Blocked> StartOutlook::candidate(const Waiting& gang) const {
 std::vector<ReservedHosts> StartOutlook::reserved() const {
   std::vector<ReservedHosts> all;
   for (const Reservation& each : backfill_.reservations())
-    all.push_back({each.holder.item.workload, backfill_.time_of(*each.start), each.start->cells});
+    all.push_back({each.holder.item.workload, backfill_.time_of(*each.start), each.start->cells,
+                   described(*each.start).is_guess});
   return all;
 }
 
 EstimatedStart StartOutlook::described(const ExpectedStart& start) const {
-  EstimatedStart out{backfill_.time_of(start), context_.time(), start.is_guess};
+  EstimatedStart out{backfill_.time_of(start), context_.time(),
+                     start.is_guess || start.needs_guess};
   out.pod_sets = start.pod_sets;
   for (const GangId gang : backfill_.timeline().in_the_way(start.end, start.cells)) {
     out.in_the_way.push_back(context_.worlds->live().at(gang).workload);
@@ -73,6 +75,14 @@ void StartOutlook::explain(const Waiting& gang, Reason reason, Evidence& evidenc
     evidence.start->reserved = held != all.end();
   }
   if (reason == Reason::kReserved) explain_held_back(*own, evidence);
+  if (evidence.start && evidence.start->is_guess) {
+    if (const auto certain = backfill_.estimate_by_limits(*own, reason == Reason::kReserved)) {
+      EstimatedStart by_limits = described(*certain);
+      by_limits.is_guess = false;
+      std::erase_if(by_limits.in_the_way, [](const auto& each) { return each->limit == 0; });
+      evidence.start->by_limits = std::make_shared<EstimatedStart>(std::move(by_limits));
+    }
+  }
   if (context_.time() == 0) evidence.start.reset();  // the input has no time at all
 }
 

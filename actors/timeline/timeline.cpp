@@ -32,6 +32,12 @@ void prefetch_ahead(std::span<const Held* const> rest, const topology::Capacity&
   }
 }
 
+bool holds_any(const Held& held, std::span<const topology::CellId> cells) {
+  return std::any_of(held.pods.begin(), held.pods.end(), [&](const Held::Pods& part) {
+    return std::binary_search(cells.begin(), cells.end(), part.cell);
+  });
+}
+
 }  // namespace
 
 void Timeline::set_time(std::int64_t now, const config::Profile& profile) {
@@ -156,6 +162,7 @@ std::int64_t Timeline::next_end(std::int64_t time) const {
 
 void Timeline::move(Future& future, std::int64_t time) const {
   for (const Kind kind : {kLimited, kOpen}) {
+    if (kind == kOpen && future.ends == Ends::kByLimits) continue;
     const std::int64_t to = key_of(kind, time), from = std::exchange(future.gone[kind], to);
     const auto last = after(kind, std::max(from, to));
     std::vector<const Held*> all;
@@ -171,12 +178,14 @@ void Timeline::move(Future& future, std::int64_t time) const {
 
 /// Steps away from the last answer in doubling steps, and then bisects.
 std::optional<std::int64_t> Timeline::earliest(std::size_t future,
-                                               const std::function<bool(ClusterUsage&)>& fits) {
+                                               const std::function<bool(ClusterUsage&)>& fits,
+                                               Ends ends) {
   if (futures_.size() <= future) futures_.resize(future + 1);
   Future& own = futures_[future];
   const ClusterUsage& current = worlds_.current();
   // Promises come and go without a word to the watcher.
-  if (!own.books || own.has_promises || current.has_promises()) {
+  if (!own.books || own.has_promises || current.has_promises() || own.ends != ends) {
+    own.ends = ends;
     own.books.emplace(current.without({}, {}));
     own.gone = {INT64_MIN, INT64_MIN};
     own.has_promises = current.has_promises();
@@ -195,8 +204,8 @@ std::optional<std::int64_t> Timeline::earliest(std::size_t future,
                         : std::midpoint(next, enough - 1));
     step = std::max(topology::saturating_add(step, step), kShortestGuess);
   }
-  own.stands = enough != INT64_MAX;
-  if (!own.stands) return std::nullopt;
+  own.stands = enough != INT64_MAX && ends == Ends::kExpected;
+  if (enough == INT64_MAX) return std::nullopt;
   move(own, enough);
   return enough;
 }
@@ -211,17 +220,20 @@ bool Timeline::stands(std::size_t future) const {
          !worlds_.current().has_promises();
 }
 
+bool Timeline::has_guess_in_the_way(std::int64_t end,
+                                    std::span<const topology::CellId> cells) const {
+  return std::any_of(lines_[kOpen].begin(), after(kOpen, key_of(kOpen, end)),
+                     [&](const auto& each) { return holds_any(*each.second, cells); });
+}
+
 std::vector<GangId> Timeline::in_the_way(std::int64_t end,
                                          std::span<const topology::CellId> cells) const {
-  const auto is_wanted = [&](const Held::Pods& part) {
-    return std::binary_search(cells.begin(), cells.end(), part.cell);
-  };
   std::multimap<std::pair<std::int64_t, std::string>, GangId> by_end;  // negated, and the name
   for (const Kind kind : {kLimited, kOpen}) {
     const auto last = after(kind, key_of(kind, end));
     for (auto each = lines_[kind].begin(); each != last; ++each) {
       const auto [key, gang] = each->first;
-      if (std::any_of(each->second->pods.begin(), each->second->pods.end(), is_wanted))
+      if (holds_any(*each->second, cells))
         by_end.emplace(std::pair(-end_of(kind, key), worlds_.live().at(gang).workload->key()),
                        gang);
     }

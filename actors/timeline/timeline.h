@@ -21,6 +21,8 @@ namespace tessera::core {
 
 class Timeline final : public UsageWatcher {
  public:
+  enum class Ends : std::uint8_t { kExpected, kByLimits };  // By limits, other gangs never end.
+
   /// `worlds` outlives this. It is watched from the first set_time() on.
   explicit Timeline(ClusterCache& worlds) : worlds_(worlds) {}
 
@@ -35,7 +37,7 @@ class Timeline final : public UsageWatcher {
   /// `fits` is that at the end before, if there is one, and its last success that at the answer.
   /// Searches for different gangs use different futures, numbered from 0.
   std::optional<std::int64_t> earliest(std::size_t future,
-                                       const std::function<bool(ClusterUsage&)>& fits);
+                                       const std::function<bool(ClusterUsage&)>& fits, Ends ends);
   /// Lets the next search in that future begin at the first end that could meet one of the needs.
   /// On a small cluster, it does nothing.
   void aim(std::size_t future, std::span<const RoomNeed> needs);
@@ -47,6 +49,8 @@ class Timeline final : public UsageWatcher {
   Ledger& quota_in(std::size_t future) const;
   /// True if a gang without a limit is expected to end at that time.
   bool is_guess(std::int64_t end) const { return last_end(kOpen, end) == end; }
+  /// Returns true if a gang without a limit is among in_the_way().
+  bool has_guess_in_the_way(std::int64_t end, std::span<const topology::CellId> cells) const;
   /// The gangs that end by that time and hold one of these cells, which are ascending. The last to
   /// end comes first.
   std::vector<GangId> in_the_way(std::int64_t end, std::span<const topology::CellId> cells) const;
@@ -73,6 +77,7 @@ class Timeline final : public UsageWatcher {
     std::array<std::int64_t, 2> gone = {INT64_MIN, INT64_MIN};  // the highest key that has ended
     std::int64_t time = INT64_MIN;
     bool stands = false, has_promises = false;
+    Ends ends = Ends::kExpected;
   };
 
   bool is_large() const;

@@ -258,6 +258,7 @@ void add_start(const Evidence& evidence, Json& out) {
         {"reserved", start->reserved},
         {"mayBeLater", core::may_start_later(*start, evidence.competition)},
         {"after", Json::array()}};
+    if (start->by_limits) own["fitsByLimits"] = ingest::timestamp_text(start->by_limits->time);
     for (std::size_t i = 0; i < std::min(kMostGangsNamed, start->in_the_way.size()); ++i)
       own["after"].push_back(start->in_the_way[i]->key());
   }

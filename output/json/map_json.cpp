@@ -219,7 +219,8 @@ std::optional<Json> map_json(const core::ClusterView& cluster, std::span<const C
   for (const core::ReservedHosts& each : cluster.reserved()) {
     out["reservations"].push_back({{"workload", each.holder->key()},
                                    {"origin", each.holder->origin.display()},
-                                   {"start", ingest::timestamp_text(each.start)}});
+                                   {"start", ingest::timestamp_text(each.start)},
+                                   {"basis", each.is_guess ? "Guess" : "Limits"}});
   }
   for (const Census& each : censuses) {
     if (!scope.flavor.empty() &&

@@ -47,6 +47,11 @@ std::string start_text(const core::ClusterView& cluster, const core::EstimatedSt
 }
 
 std::string start_sentence(const core::ClusterView& cluster, const core::EstimatedStart& start) {
+  if (start.by_limits)
+    return "It fits at " + start_text(cluster, *start.by_limits) +
+           ". It may start earlier if a job without a limit ends, or later if others take the "
+           "room" +
+           (start.reserved ? reserved_text(cluster, start) : "") + ".";
   if (start.is_guess)
     return "The start time is unknown, because running jobs have no time limits" +
            (start.reserved ? reserved_text(cluster, start) : "") + ".";

@@ -45,7 +45,8 @@ std::string preemptor_cell(const core::WorkloadState& gang) {
 }
 
 std::string start_cell(const core::WorkloadState& gang) {
-  return gang.starts_at == INT64_MIN ? "" : ingest::timestamp_text(gang.starts_at);
+  if (gang.starts_at == INT64_MIN) return "";
+  return gang.start_is_guess ? "unknown" : ingest::timestamp_text(gang.starts_at);
 }
 
 std::string entry_of(const Json& object, const char* path, const char* key) {

@@ -309,6 +309,8 @@ void EngineFeed::tell_starts(bool all, std::int64_t now) {
     const std::int64_t slack = start.is_guess ? (start.time - now) / 10 : 0;
     if (told < start.time - slack || told > start.time)
       gangs_.edit(key->second).starts_at = start.time;
+    if (gangs_.find(key->second)->start_is_guess != start.needs_guess)
+      gangs_.edit(key->second).start_is_guess = start.needs_guess;
   }
   for (const std::string& key : stale) {
     const live::GangPtr gang = gangs_.find(key);

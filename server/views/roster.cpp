@@ -50,7 +50,9 @@ Roster::Less Roster::order_by(const std::string& field) {
   }
   if (field == "name") return by([](const Row& row) { return std::tie(row.key); });
   if (field == "queue")
-    return by([](const Row& row) { return std::tie(row.gang->workload->queue); });
+    return by([](const Row& row) {
+      return std::tie(row.gang->cluster_queue, row.gang->workload->queue);
+    });
   if (field == "result") return by([](const Row& row) { return std::tie(row.result); });
   if (field == "reason") return by([](const Row& row) { return std::tie(row.reason); });
   if (field == "pods") return by([](const Row& row) { return row.pods; });
@@ -86,7 +88,9 @@ nlohmann::ordered_json Roster::item_of(const Row& row) {
     out.update({{"position", row.turn.position}, {"queueLength", row.turn.queue_length}});
   if (workload.created != INT64_MIN) out["created"] = ingest::timestamp_text(workload.created);
   out["since"] = ingest::timestamp_text(gang.since);
-  if (gang.starts_at != INT64_MIN) out["startsAt"] = ingest::timestamp_text(gang.starts_at);
+  if (gang.starts_at != INT64_MIN)
+    out.update({{"startsAt", ingest::timestamp_text(gang.starts_at)},
+                {"startBasis", gang.start_is_guess ? "Guess" : "Limits"}});
   if (workload.limit > 0) out["limitSeconds"] = workload.limit / config::kNanosPerSecond;
   if (gang.preempted) out["evictedBy"] = gang.preempted->workload;
   if (!gang.message.empty()) out["message"] = gang.message;

@@ -231,6 +231,12 @@ std::shared_ptr<const ExpectedStart> Backfill::estimate(const Blocked& gang, boo
   return find(gang, behind ? closed_to({gang.item.order()}) : Cells());
 }
 
+std::shared_ptr<const ExpectedStart> Backfill::estimate_by_limits(const Blocked& gang,
+                                                                  bool behind) {
+  return search(gang, true, behind ? closed_to({gang.item.order()}) : Cells(),
+                Timeline::Ends::kByLimits);
+}
+
 std::shared_ptr<const ExpectedStart> Backfill::find(const Blocked& gang, Cells closed) {
   const std::size_t future = reservations_.size();
   if (found_.size() <= future) found_.resize(future + 1);
@@ -253,7 +259,8 @@ std::shared_ptr<const ExpectedStart> Backfill::find(const Blocked& gang, Cells c
 /// Where quota and room are the same GPUs, a large gang lacks both. So it may lack quota now, as
 /// long as room is the last thing that it waits for.
 std::shared_ptr<const ExpectedStart> Backfill::search(const Blocked& gang, bool is_new,
-                                                      std::span<const topology::CellId> closed) {
+                                                      std::span<const topology::CellId> closed,
+                                                      Timeline::Ends ends) {
   const PlanQueue& queue = *context_->definitions->queues[gang.queue];
   const AsPlanned planned(*gang.item.workload, queue, *context_);
   const QuotaRule ever = context_->options->ignore_quota ? QuotaRule::kIgnore : QuotaRule::kMaximum;
@@ -281,14 +288,16 @@ std::shared_ptr<const ExpectedStart> Backfill::search(const Blocked& gang, bool 
     current.open_locks(planned->gang);
     timeline_.invalidated();
   }
-  if (is_new) timeline_.aim(reservations_.size(), room_needs(*planned, queue, *context_));
+  const std::size_t future = reservations_.size() + (ends == Timeline::Ends::kByLimits ? 1 : 0);
+  if (is_new) timeline_.aim(future, room_needs(*planned, queue, *context_));
   lacks_room.reset();
-  const std::optional<std::int64_t> end = timeline_.earliest(reservations_.size(), fits);
+  const std::optional<std::int64_t> end = timeline_.earliest(future, fits, ends);
   if (!end || (!lacks_room && fits(current)) || lacks_room != true) return nullptr;
   start.end = *end;
   start.is_guess = timeline_.is_guess(*end);
   start.cells =
       with_overlaps(cells_of(*context_, *planned, start.pod_sets), current.capacity().cells());
+  start.needs_guess = start.is_guess || timeline_.has_guess_in_the_way(*end, start.cells);
   return start.cells.empty() ? nullptr : std::make_shared<const ExpectedStart>(std::move(start));
 }
 
@@ -424,7 +433,8 @@ void Backfill::report(Plan& plan, std::set<GangId> unserved) {
   std::vector<ReservedStart> starts;
   starts.reserve(all.size());
   for (const Reservation& each : all) {
-    starts.push_back({each.holder.item.gang, each.start->end, each.start->is_guess});
+    starts.push_back({each.holder.item.gang, each.start->end, each.start->is_guess,
+                      each.start->needs_guess || each.start->is_guess});
     if (each.start->end <= now_ && each.start->kept_until == INT64_MAX)
       starts.back().overdue = timeline_.in_the_way(each.start->end, each.start->cells);
   }

@@ -29,6 +29,7 @@ struct ExpectedStart {
   std::vector<PodSetDecision> pod_sets = {};
   std::vector<topology::CellId> cells = {};  // all that its hosts have, ascending
   Borrowed borrowed = {};
+  bool needs_guess = false;             // Some gang that it waits for has no limit.
   std::int64_t kept_until = INT64_MAX;  // It is set while one of its hosts is broken.
 };
 
@@ -92,6 +93,8 @@ class Backfill {
 
   /// The start of any gang that lacks only room. With `behind`, it keeps off reserved hosts.
   std::shared_ptr<const ExpectedStart> estimate(const Blocked& gang, bool behind);
+  /// The same, if only the gangs with a limit end.
+  std::shared_ptr<const ExpectedStart> estimate_by_limits(const Blocked& gang, bool behind);
   const Timeline& timeline() const { return timeline_; }
 
  private:
@@ -125,7 +128,8 @@ class Backfill {
   std::shared_ptr<const ExpectedStart> find(const Blocked& gang,
                                             std::vector<topology::CellId> closed);
   std::shared_ptr<const ExpectedStart> search(const Blocked& gang, bool is_new,
-                                              std::span<const topology::CellId> closed);
+                                              std::span<const topology::CellId> closed,
+                                              Timeline::Ends ends = Timeline::Ends::kExpected);
 
   Timeline timeline_;
   const PlanContext* context_ = nullptr;

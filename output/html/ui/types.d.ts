@@ -20,7 +20,7 @@ interface ClusterMap extends Answer {
   totals?: Figures & { hosts: number; racks: number; queues: Record<string, number> };
   queues?: string[]; repairs: Repair[];
   waitingWorkloads: number; unhealthy?: (Host & { rack: string })[];
-  reservations: { workload: string; origin: string; start: string }[];
+  reservations: { workload: string; origin: string; start: string; basis: string }[];
   domains: Domain[];
 }
 
@@ -40,7 +40,7 @@ interface Explanation {
 interface Workload {
   workload: string; namespace: string; origin: string; queue: string; clusterQueue: string; result: string; reason: string;
   pods: number; placedPods: number; gpus: number; priority: number; position?: number; queueLength?: number;
-  since: string; created?: string; startsAt?: string; limitSeconds?: number; evictedBy?: string; message?: string; hosts?: string;
+  since: string; created?: string; startsAt?: string; startBasis?: string; limitSeconds?: number; evictedBy?: string; message?: string; hosts?: string;
   explanation?: Explanation;
 }
 interface WorkloadList extends Answer { results: Record<string, number>; matched: number; items: Workload[] }

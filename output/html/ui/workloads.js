@@ -9,7 +9,7 @@ const PAGE = 100, MOST_BLOCKERS = 5;
 const COLUMNS = [
   { head: "Position", sort: "position", number: true, cell: position },
   { head: "Workload", sort: "name", cell: (item) => workloadLink(item.workload, item.origin) },
-  { head: "Queue", sort: "queue", cell: (item) => item.queue },
+  { head: "Queue", sort: "queue", cell: (item) => element("span", { title: item.queue }, item.clusterQueue || item.queue) },
   { head: "Namespace", cell: (item) => item.namespace },
   { head: "Result", sort: "result", cell: result },
   { head: "Reason", sort: "reason", cell: (item) => item.reason },
@@ -17,12 +17,12 @@ const COLUMNS = [
   { head: "GPUs", sort: "gpus", number: true, cell: (item) => count(item.gpus) },
   { head: "Priority", sort: "priority", number: true, cell: (item) => String(item.priority) },
   { head: "Waited", sort: "waited", number: true, cell: waited },
-  { head: "Starts by", cell: (item) => localTime(item.startsAt) },
+  { head: "Starts by", cell: (item) => (item.startBasis === "Guess" ? "unknown" : localTime(item.startsAt)) },
 ];
 
 /** @type {(item: Workload) => Node | string} */
-function position({ position: turn, queueLength = 0, clusterQueue }) {
-  if (!turn) return "";
+function position({ position: turn, queueLength = 0, clusterQueue, result: state }) {
+  if (!turn || state === "Never") return "";
   return element("span", { title: clusterQueue && `in ${clusterQueue}` },
     element(turn === 1 ? "b" : "span", {}, count(turn)), element("span", { class: "faint" }, ` of ${count(queueLength)}`));
 }

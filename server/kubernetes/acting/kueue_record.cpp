@@ -86,8 +86,9 @@ void KueueRecord::wait(const core::WorkloadState& gang, const KueueWorkload& wor
   std::optional<GangStatus> status = waiting_reason_.status(gang, shared_.summaries, calls_);
   if (!status) return;
   if (gang.starts_at != INT64_MIN) {
-    status->message = "nodes are reserved for it from " + ingest::timestamp_text(gang.starts_at) +
-                      " on; " + status->message;
+    const std::string time =
+        gang.start_is_guess ? "" : " from " + ingest::timestamp_text(gang.starts_at) + " on";
+    status->message = "nodes are reserved for it" + time + "; " + status->message;
   }
   tell(gang, workload, *status);
 }
