@@ -82,12 +82,15 @@ Key server_key() {
        scalar("livenessTimeout", &Server::liveness_timeout, time(),
               "/livez fails while one scheduling turn, or one step of the Kubernetes connector, "
               "has taken longer than this."),
-       at_start(map("tls", "The files for TLS.",
+       at_start(map("tls",
+                    "The files for TLS. A change of their contents takes effect without a restart.",
                     {text("certFile", &Server::cert_file,
                           "The server's certificate, as PEM. It turns TLS on."),
                      text("keyFile", &Server::key_file, "The key of that certificate, as PEM."),
                      text("clientCAFile", &Server::client_ca_file,
-                          "Clients must show a certificate that this authority has signed.")})),
+                          "Clients must show a certificate that this authority has signed."),
+                     scalar("cbcCiphers", &Server::cbc_ciphers, Form::flag(),
+                            "TLS 1.2 also offers the ciphers in CBC mode, for old clients.")})),
        map("auth", "How clients are identified.",
            {text("tokensFile", &Server::tokens_file,
                  "A file of mode 0600 with lines role:name:sha256:HEX. Without it, every client "

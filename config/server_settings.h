@@ -32,6 +32,7 @@ enum class PodsReadyScope : std::uint8_t { kAll, kBatchJobs };
 struct ServerSettings {
   std::string address = "127.0.0.1:7272", metrics_address = "127.0.0.1:9272", socket;
   std::string cert_file, key_file, client_ca_file, tokens_file;
+  bool cbc_ciphers = false;
   std::string allowed_hosts;
   std::int64_t liveness_timeout = 120 * kNanosPerSecond;
 

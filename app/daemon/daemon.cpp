@@ -10,6 +10,7 @@
 #include <mutex>
 #include <utility>
 
+#include "app/daemon/certificate_watch.h"
 #include "app/daemon/stop_watchdog.h"
 #include "server/http/clocks.h"
 #include "server/http/poster.h"
@@ -94,12 +95,17 @@ class Daemon {
     std::uint64_t watchdog = 0;  // microseconds
     sd_watchdog_enabled(0, &watchdog);
     std::int64_t next_ping = 0;
+    CertificateWatch certificates(config_.tls);
     while (!deposed() &&
            (service_->writable() || config_.settings.on_disk_full != config::OnDiskFull::kExit)) {
       const int signal = sigtimedwait(&signals, nullptr, &pause);
       if (signal == SIGTERM || signal == SIGINT) return;
       if (signal == SIGHUP) reload();
-      for (const auto& each : listeners_) each->sweep();
+      const std::optional<http::Tls> renewed = certificates.poll(config_.settings);
+      for (const auto& each : listeners_) {
+        if (renewed) each->renew(*renewed);
+        each->sweep();
+      }
       if (watchdog == 0 || steady_nanoseconds() < next_ping) continue;
       next_ping = steady_nanoseconds() + static_cast<std::int64_t>(watchdog) * 1000 / 4;
       // An empty write passes intake and journal, so it hangs if they do.
@@ -147,7 +153,9 @@ class Daemon {
       http::ListenerOptions options{&address == &config_.address ? 2U : 1U,
                                     static_cast<unsigned>(config_.settings.max_connections),
                                     config_.settings.request_timeout,
-                                    tls ? config_.tls : http::Tls()};
+                                    tls ? config_.tls : http::Tls(),
+                                    config_.settings.cbc_ciphers,
+                                    &router == &metrics_};
       options.threads = std::min(options.threads, options.connections);
       return http::Listener::start(*address, std::move(options), router).map([&](auto made) {
         listeners_.push_back(std::move(made));

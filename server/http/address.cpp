@@ -73,7 +73,13 @@ Result<int> Address::listen() const {
     if (connect(probe, address, size_) != 0 && errno == ECONNREFUSED) remove();
     close(probe);
   }
-  const int file = open(), yes = 1;
+  const int file = open(), yes = 1, no = 0;
+  const auto& six = reinterpret_cast<const sockaddr_in6&>(address_);
+  if (address_.ss_family == AF_INET6 && IN6_IS_ADDR_UNSPECIFIED(&six.sin6_addr)) {
+    if (file < 0 && errno == EAFNOSUPPORT)
+      return of_host("0.0.0.0" + text_.substr(text_.rfind(':'))).and_then(&Address::listen);
+    setsockopt(file, IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof no);
+  }
   setsockopt(file, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   if (bind(file, address, size_) == 0 && ::listen(file, SOMAXCONN) == 0) return file;
   const int fault = errno;

@@ -70,14 +70,16 @@ std::size_t unescape(void*, MHD_Connection*, char* text) {
   return std::strstr(text, "%00") != nullptr ? std::strlen(text) : MHD_http_unescape(text);
 }
 
+gnutls_session_t session_of(MHD_Connection* connection) {
+  return static_cast<gnutls_session_t>(
+      MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session);
+}
+
 bool has_trusted_certificate(MHD_Connection* connection) {
-  void* session =
-      MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session;
   unsigned faults = 0;
   unsigned char purpose[] = GNUTLS_KP_TLS_WWW_CLIENT;
   gnutls_typed_vdata_st needed{GNUTLS_DT_KEY_PURPOSE_OID, purpose, 0};
-  return gnutls_certificate_verify_peers(static_cast<gnutls_session_t>(session), &needed, 1,
-                                         &faults) == 0 &&
+  return gnutls_certificate_verify_peers(session_of(connection), &needed, 1, &faults) == 0 &&
          faults == 0;
 }
 
@@ -86,24 +88,29 @@ gnutls_datum_t datum_of(const std::string& text) {
           static_cast<unsigned>(text.size())};
 }
 
+using Credentials = std::shared_ptr<gnutls_certificate_credentials_st>;
+
+Result<Credentials> credentials_of(const Tls& tls) {
+  gnutls_certificate_credentials_t made = nullptr;
+  gnutls_certificate_allocate_credentials(&made);
+  Credentials credentials(made, gnutls_certificate_free_credentials);
+  const gnutls_datum_t chain = datum_of(tls.certificate), secret = datum_of(tls.key),
+                       trusted = datum_of(tls.client_authority);
+  if (const int code =
+          gnutls_certificate_set_x509_key_mem(made, &chain, &secret, GNUTLS_X509_FMT_PEM);
+      code < 0)
+    return fail(ErrorCode::kInvalidInput,
+                std::string("certFile and keyFile: ") + gnutls_strerror(code));
+  if (!tls.client_authority.empty() &&
+      gnutls_certificate_set_x509_trust_mem(made, &trusted, GNUTLS_X509_FMT_PEM) <= 0)
+    return fail(ErrorCode::kInvalidInput, "clientCAFile holds no certificate");
+  return credentials;
+}
+
 }  // namespace
 
 Result<void> Tls::check() const {
-  gnutls_certificate_credentials_t credentials = nullptr;
-  gnutls_certificate_allocate_credentials(&credentials);
-  const gnutls_datum_t chain = datum_of(certificate), secret = datum_of(key),
-                       trusted = datum_of(client_authority);
-  const int code =
-      gnutls_certificate_set_x509_key_mem(credentials, &chain, &secret, GNUTLS_X509_FMT_PEM);
-  const bool trusts =
-      client_authority.empty() ||
-      gnutls_certificate_set_x509_trust_mem(credentials, &trusted, GNUTLS_X509_FMT_PEM) > 0;
-  gnutls_certificate_free_credentials(credentials);
-  if (code < 0)
-    return fail(ErrorCode::kInvalidInput,
-                std::string("certFile and keyFile: ") + gnutls_strerror(code));
-  if (!trusts) return fail(ErrorCode::kInvalidInput, "clientCAFile holds no certificate");
-  return {};
+  return credentials_of(*this).map([](const Credentials&) {});
 }
 
 class Listener::State {
@@ -146,7 +153,9 @@ class Listener::State {
         {MHD_OPTION_NOTIFY_CONNECTION, reinterpret_cast<std::intptr_t>(&on_connection), this}};
     unsigned flags = MHD_USE_EPOLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME;
     if (Tls& tls = options_.tls; !tls.certificate.empty()) {
-      static std::string versions = "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1";
+      static std::string with_cbc = "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1",
+                         without_cbc = with_cbc + ":-AES-128-CBC:-AES-256-CBC:-SHA1";
+      std::string& versions = options_.offers_cbc ? with_cbc : without_cbc;
       flags |= MHD_USE_TLS;
       items.push_back({MHD_OPTION_HTTPS_PRIORITIES, 0, versions.data()});
       items.push_back({MHD_OPTION_HTTPS_MEM_CERT, 0, tls.certificate.data()});
@@ -163,9 +172,27 @@ class Listener::State {
   static void on_connection(void* self, MHD_Connection* connection, void**,
                             MHD_ConnectionNotificationCode code) {
     State& state = *static_cast<State*>(self);
-    if (code == MHD_CONNECTION_NOTIFY_STARTED) return state.await_request(connection);
+    if (code == MHD_CONNECTION_NOTIFY_STARTED) {
+      state.admit(connection);
+      return state.await_request(connection);
+    }
     const std::lock_guard lock(state.mutex_);
     state.deadlines_.erase(connection);
+    state.connections_.erase(connection);
+  }
+
+  void admit(MHD_Connection* connection) {
+    const std::lock_guard lock(mutex_);
+    connections_[connection] = renewed_;
+    if (renewed_)
+      gnutls_credentials_set(session_of(connection), GNUTLS_CRD_CERTIFICATE, renewed_.get());
+    if (!options_.sheds_idle || connections_.size() < options_.connections || deadlines_.empty())
+      return;
+    const auto oldest =
+        std::min_element(deadlines_.begin(), deadlines_.end(),
+                         [](const auto& a, const auto& b) { return a.second < b.second; });
+    shutdown(socket_of(oldest->first), SHUT_RDWR);
+    deadlines_.erase(oldest);
   }
 
   void await_request(MHD_Connection* connection) {
@@ -345,6 +372,8 @@ class Listener::State {
 
   std::mutex mutex_;
   std::unordered_map<MHD_Connection*, std::int64_t> deadlines_;  // of those that owe a request
+  Credentials renewed_;  // It is null while the first certificate holds.
+  std::unordered_map<MHD_Connection*, Credentials> connections_;
   std::unordered_set<Exchange*> streams_;
   std::vector<Exchange*> waiting_;  // suspended streams
   std::size_t answering_ = 0;
@@ -374,6 +403,13 @@ Listener::~Listener() {
   }
   MHD_stop_daemon(state_->daemon_);
   state_->address_.remove();
+}
+
+void Listener::renew(const Tls& tls) {
+  if (state_->options_.tls.certificate.empty()) return;
+  const Result<Credentials> credentials = credentials_of(tls);
+  const std::lock_guard lock(state_->mutex_);
+  if (credentials) state_->renewed_ = *credentials;
 }
 
 void Listener::wake_streams() {

@@ -21,6 +21,7 @@ struct Tls {
 
   /// Fails if the texts are no certificate with its key.
   Result<void> check() const;
+  friend bool operator==(const Tls&, const Tls&) = default;
 };
 
 struct ListenerOptions {
@@ -28,6 +29,9 @@ struct ListenerOptions {
   /// Nanoseconds for a client to send a whole request, or to read on.
   std::int64_t timeout = 0;
   Tls tls = {};
+  bool offers_cbc = false;
+  /// At the limit of connections, it closes the one that has owed a request for the longest time.
+  bool sheds_idle = false;
 };
 
 class Listener {
@@ -39,6 +43,8 @@ class Listener {
   /// read.
   ~Listener();
 
+  /// Later connections use these texts, if the listener has TLS. They must have passed check().
+  void renew(const Tls& tls);
   /// Goes on with the streams that are ready.
   void wake_streams();
   /// A few times a second: closes the connections of clients that are late, stalled or gone.
