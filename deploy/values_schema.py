@@ -30,7 +30,7 @@ def values_schema(config: Schema) -> Schema:
         admissionPolicies=closed(
             protectStatus=flag, addGate=flag, replaceSchedulers=items, guardPods=flag
         ),
-        crd=closed(update=flag),
+        crd=closed(update=flag, resources=free),
         page=closed(
             enabled=flag,
             tlsSecret=text,
@@ -47,7 +47,11 @@ def values_schema(config: Schema) -> Schema:
         spreadBy=text,
         nodeSelector=free,
         tolerations=items,
+        affinity=free,
         podAnnotations=free,
+        podLabels=free | {"additionalProperties": {"type": "string"}},
+        serviceAccount=closed(annotations=free),
+        networkPolicy=closed(enabled=flag, metricsFrom=items, pageFrom=items),
         # A chart that includes this one passes these keys.
         **{"global": free, "enabled": flag},
     )

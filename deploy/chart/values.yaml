@@ -18,7 +18,7 @@ replicas: 2
 # kubernetes.queueFiles, and names the Lease after the release unless you name it here.
 config:
   server:
-    metricsAddress: 0.0.0.0:9272
+    metricsAddress: "[::]:9272"  # This is IPv6 and IPv4.
   store:
     retainJournal: 6h  # The cluster holds the truth. The journal is only for diagnosis.
     maxJournalBytes: 1Gi  # Keep it well below dataVolume.sizeLimit.
@@ -55,6 +55,9 @@ crd:
   # Before an upgrade, a Job applies the Gang CustomResourceDefinition of the new image.
   # Its permission exists only during the upgrade. `helm uninstall` keeps the definition.
   update: true
+  resources:  # These are of that Job.
+    requests: {cpu: 10m, memory: 32Mi}
+    limits: {memory: 256Mi}
 
 # A Service RELEASE-page that leads to the leader's page and read-only API, over TLS and with tokens.
 page:
@@ -95,4 +98,16 @@ podSecurityContext: {runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532}
 spreadBy: topology.kubernetes.io/zone
 nodeSelector: {}
 tolerations: []
+# Its keys are added to the preference for different nodes. A podAntiAffinity replaces that.
+affinity: {}
 podAnnotations: {}
+podLabels: {}  # The Job that updates the definition gets them too.
+serviceAccount:
+  annotations: {}
+
+# Admits connections only to the metrics and the page. It does not restrict outgoing ones.
+networkPolicy:
+  enabled: false
+  # Lists of NetworkPolicy peers. An empty list admits every source.
+  metricsFrom: []
+  pageFrom: []

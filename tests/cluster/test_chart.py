@@ -50,9 +50,40 @@ class Chart(ClusterCase):
             {"page": {"enable": True}},
             {"config": {"kubernetes": {"bindTimout": "5m"}}},
             {"config": {"profiles": [{"name": "own", "preemption": {"victims": "Least"}}]}},
+            {"config": {"profileRules": [{"profil": "goodput"}]}},
+            {"config": {"topologies": [{"levels": [{"sparePolicy": "hold"}]}]}},
+            {"config": {"kinds": {"kai": {"replace": True}}}},
+            {"config": {"waitForPodsReady": {"timeout": "5 minutes"}}},
         ):
             with self.assertRaisesRegex(RuntimeError, "schema"):
                 self.plane.client(*render, stdin=json.dumps(typo))
+
+    def test_a_platform_team_can_add_its_labels_affinity_and_policy(self):
+        term = {"matchExpressions": [{"key": "system", "operator": "Exists"}]}
+        nodes = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
+        peer = {"namespaceSelector": {"matchLabels": {"team": "monitoring"}}}
+        values = {
+            "podLabels": {"team": "platform", "app.kubernetes.io/name": "other"},
+            "serviceAccount": {"annotations": {"role": "scheduler"}},
+            "affinity": {"nodeAffinity": nodes},
+            "networkPolicy": {"enabled": True, "metricsFrom": [peer]},
+            "crd": {"resources": {"limits": {"cpu": "1"}}},
+        }
+        render = ["helm", "template", chart.CHART, "--is-upgrade", "-f", "-"]
+        text = self.plane.client(*render, stdin=json.dumps(values))
+        apply = ["apply", "--dry-run=server", "-ojson", "-f", "-"]
+        items = json.loads(self.plane.client("kubectl", *apply, stdin=text))["items"]
+        by_kind = {item["kind"]: item for item in reversed(items)}
+        pod, hook = (by_kind[kind]["spec"]["template"] for kind in ("Deployment", "Job"))
+        self.assertEqual(pod["metadata"]["labels"]["app.kubernetes.io/name"], "tessera")
+        self.assertEqual(set(pod["spec"]["affinity"]), {"nodeAffinity", "podAntiAffinity"})
+        for each in (pod, hook):
+            self.assertEqual(each["metadata"]["labels"]["team"], "platform")
+            self.assertEqual(each["spec"]["affinity"]["nodeAffinity"], nodes)
+        limits = hook["spec"]["containers"][0]["resources"]["limits"]
+        self.assertEqual(limits, {"cpu": "1", "memory": "256Mi"})
+        self.assertEqual(by_kind["ServiceAccount"]["metadata"]["annotations"]["role"], "scheduler")
+        self.assertEqual(by_kind["NetworkPolicy"]["spec"]["ingress"][0]["from"], [peer])
 
     def test_the_api_server_takes_the_optional_objects(self):
         page = {

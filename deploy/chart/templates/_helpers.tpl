@@ -43,7 +43,7 @@ labels: {{- include "tessera.labels" . | nindent 2 }}
 {{- if (.Values.page).enabled }}
 {{- $tls := dict "certFile" "/etc/tessera-tls/tls.crt" "keyFile" "/etc/tessera-tls/tls.key" }}
 {{- $auth := dict "tokensFile" "/etc/tessera-tokens/tokens" }}
-{{- $_ := set $derived "server" (dict "address" "0.0.0.0:7272" "tls" $tls "auth" $auth) }}
+{{- $_ := set $derived "server" (dict "address" "[::]:7272" "tls" $tls "auth" $auth) }}
 {{- end }}
 {{- mergeOverwrite $derived (deepCopy .Values.config) | toYaml }}
 {{- end }}

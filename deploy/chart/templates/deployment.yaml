@@ -8,7 +8,7 @@ spec:
     matchLabels: {{- include "tessera.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "tessera.labels" . | nindent 8 }}
+      labels: {{ merge (include "tessera.labels" . | fromYaml) (.Values.podLabels | default dict) | toJson }}
       annotations:
         # The files are read at the start, so a change must replace the pods.
         checksum/config: {{ include (print .Template.BasePath "/configmap.yaml") . | sha256sum }}
@@ -24,6 +24,10 @@ spec:
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
       affinity:
+        {{- with .Values.affinity }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if not (.Values.affinity).podAntiAffinity }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
           - weight: 100
@@ -31,6 +35,7 @@ spec:
               topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {{- include "tessera.selector" . | nindent 18 }}
+        {{- end }}
       {{- with .Values.spreadBy }}
       topologySpreadConstraints:
       - maxSkew: 1

@@ -33,6 +33,8 @@ metadata:
 spec:
   backoffLimit: 3
   template:
+    metadata:
+      labels: {{ .Values.podLabels | default dict | toJson }}
     spec:
       restartPolicy: Never
       serviceAccountName: {{ $name }}
@@ -40,14 +42,14 @@ spec:
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
+      affinity: {{ pick (.Values.affinity | default dict) "nodeAffinity" | toJson }}
       securityContext: {{ include "tessera.podSecurity" . }}
       containers:
       - name: update-crd
         image: {{ include "tessera.image" . }}
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         args: [update-crd]
-        resources:
-          requests: {cpu: 10m, memory: 32Mi}
+        resources: {{ (.Values.crd).resources | default (dict "requests" (dict "cpu" "10m" "memory" "32Mi")) | toJson }}
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
