@@ -99,6 +99,8 @@ std::string Paired::effect_text() const {
   if (metric.wait == nullptr)
     return (change() < 0 ? "lowers " : "raises ") + metric.plain_name() + " by " + fixed(size, 1) +
            " points";
+  if (change() >= 2)
+    return "makes " + metric.plain_name() + " " + fixed(1 + change(), 0) + " times as long";
   return (change() < 0 ? "shortens " : "lengthens ") + metric.plain_name() + " by " +
          fixed(size, size < 10 ? 1 : 0) + " %";
 }

@@ -34,7 +34,8 @@ std::string single_profile_answer(const std::vector<Trial>& trials) {
 struct Difference {
   const std::string* profile = nullptr;
   std::optional<Paired> gain = {}, loss = {};
-  int balance = 0;  // This is the number of gains minus the number of losses.
+  int balance = 0;      // This is the number of gains minus the number of losses.
+  double training = 0;  // This is the clear change in the share of time that long jobs train.
 };
 
 /// A later metric says more, and with too few samples for a test any clear change counts.
@@ -46,6 +47,7 @@ Difference difference_of(const Study& study, const std::vector<Trial>& trials) {
     const Paired each = pair_up(metric, own, base);
     const bool counts = std::abs(each.difference) > each.margin.value_or(kClearChange);
     if (!counts || metric.kind == Metric::Kind::kGpuUse) continue;
+    if (metric.kind == Metric::Kind::kTrainingShare) out.training = -each.loss();
     out.balance += each.loss() < 0 ? 1 : -1;
     std::optional<Paired>& kept = each.loss() < 0 ? out.gain : out.loss;
     if (!kept || metric.kind != Metric::Kind::kUsefulShare) kept = each;
@@ -82,7 +84,9 @@ std::string study_answer(const Study& study) {
   std::optional<Difference> best;
   for (const std::vector<Trial>& trials : std::span(study).subspan(1)) {
     const Difference own = difference_of(study, trials);
-    if ((own.gain || own.loss) && (!best || own.balance > best->balance)) best = own;
+    if ((own.gain || own.loss) &&
+        (!best || std::tie(own.training, own.balance) > std::tie(best->training, best->balance)))
+      best = own;
   }
   if (!best) return "No profile differs clearly from " + baseline + " on these jobs.";
   const bool is_tested = study[0].size() >= kLeastSamples;
