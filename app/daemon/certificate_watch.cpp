@@ -28,10 +28,9 @@ std::optional<http::Tls> CertificateWatch::poll(const config::ServerSettings& se
   Result<void> valid = read.check();
   if (read.client_authority.empty() && !settings.client_ca_file.empty())
     valid = fail(ErrorCode::kInvalidInput, "clientCAFile holds no certificate");
-  write_log(valid ? LogLevel::kInfo : LogLevel::kWarning,
-            valid ? "the renewed certificate is in use"
-                  : "the old certificate stays in use: " + valid.error().message);
-  return valid ? std::optional(std::move(read)) : std::nullopt;
+  if (valid) return read;
+  write_log(LogLevel::kWarning, "the old certificate stays in use: " + valid.error().message);
+  return std::nullopt;
 }
 
 }  // namespace tessera::server

@@ -14,7 +14,7 @@ class CertificateWatch {
   explicit CertificateWatch(http::Tls served) : seen_(std::move(served)) {}
 
   /// Returns the texts of the files if they are new and valid. It reads them at most once a second,
-  /// and logs each change.
+  /// and logs a change that is not valid.
   std::optional<http::Tls> poll(const config::ServerSettings& settings);
 
  private:

@@ -101,11 +101,11 @@ class Daemon {
       const int signal = sigtimedwait(&signals, nullptr, &pause);
       if (signal == SIGTERM || signal == SIGINT) return;
       if (signal == SIGHUP) reload();
-      const std::optional<http::Tls> renewed = certificates.poll(config_.settings);
-      for (const auto& each : listeners_) {
-        if (renewed) each->renew(*renewed);
-        each->sweep();
+      if (const std::optional<http::Tls> renewed = certificates.poll(config_.settings)) {
+        for (const auto& each : listeners_) each->renew(*renewed);
+        write_log(LogLevel::kInfo, "the renewed certificate is in use");
       }
+      for (const auto& each : listeners_) each->sweep();
       if (watchdog == 0 || steady_nanoseconds() < next_ping) continue;
       next_ping = steady_nanoseconds() + static_cast<std::int64_t>(watchdog) * 1000 / 4;
       // An empty write passes intake and journal, so it hangs if they do.

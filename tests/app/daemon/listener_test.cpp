@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// The listeners of a running server: renewed certificates, ciphers, and idle connections.
+#include <arpa/inet.h>
+#include <gmock/gmock.h>
+#include <unistd.h>
+
+#include <filesystem>
+
+#include "tests/app/daemon/running_server.h"
+
+namespace tessera::app_test::listener_test {
+namespace {
+
+using testing::HasSubstr;
+
+struct Listeners : testing::Test, RunningServer {
+  void make_certificate(const std::string& name) const {
+    ASSERT_EQ(execute({"/usr/bin/openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                       "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=" + name, "-keyout",
+                       scratch.path(name + ".key"), "-out", scratch.path(name + ".crt")})
+                  .exit,
+              0);
+  }
+
+  void serve_tls(const std::string& more) {
+    make_certificate("first");
+    configure(", tls: {certFile: " + scratch.path("first.crt") +
+                  ", keyFile: " + scratch.path("first.key") + more + "}",
+              "");
+    ASSERT_TRUE(start()) << log;
+  }
+
+  Answer shake_hands(const std::string& ciphers = "DEFAULT") const {
+    return execute({"/usr/bin/openssl", "s_client", "-connect", host + ":7272", "-tls1_2",
+                    "-cipher", ciphers});
+  }
+};
+
+TEST_F(Listeners, UseARenewedCertificateOnceItsKeyIsThereToo) {
+  serve_tls("");
+  make_certificate("second");
+  std::filesystem::rename(scratch.path("second.crt"), scratch.path("first.crt"));
+  ASSERT_TRUE(await_line("the old certificate stays in use"));
+  EXPECT_THAT(shake_hands().out, HasSubstr("CN = first"));
+  std::filesystem::rename(scratch.path("second.key"), scratch.path("first.key"));
+  ASSERT_TRUE(await_line("the renewed certificate is in use"));
+  EXPECT_THAT(shake_hands().out, HasSubstr("CN = second"));
+}
+
+TEST_F(Listeners, OfferCbcOnlyIfAsked) {
+  serve_tls("");
+  EXPECT_EQ(shake_hands().exit, 0);
+  EXPECT_NE(shake_hands("ECDHE-ECDSA-AES128-SHA:ECDHE-ECDSA-AES256-SHA384").exit, 0);
+  end(SIGTERM);
+  serve_tls(", cbcCiphers: true");
+  EXPECT_EQ(shake_hands("ECDHE-ECDSA-AES128-SHA").exit, 0);
+}
+
+TEST_F(Listeners, IdleConnectionsDoNotKeepAHealthCheckOut) {
+  scratch.file("config.yaml",
+               "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\nserver: {address: '" + host +
+                   ":7272', metricsAddress: '" + host +
+                   ":9272', limits: {maxConnections: 4, requestTimeout: 1h}}\n");
+  ASSERT_TRUE(start()) << log;
+  sockaddr_in address{AF_INET, htons(9272), {inet_addr(host.c_str())}, {}};
+  std::vector<int> idle;
+  for (int i = 0; i < 12; ++i) {
+    idle.push_back(socket(AF_INET, SOCK_STREAM, 0));
+    ASSERT_EQ(connect(idle.back(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
+  }
+  target = {host + ":9272"};
+  EXPECT_EQ(call({"GET", "/livez"}).code, 200);
+  for (const int each : idle) close(each);
+}
+
+}  // namespace
+}  // namespace tessera::app_test::listener_test
