@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "config/keys.h"
+#include "config/key_table.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
 

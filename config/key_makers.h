@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes the rows of the table of keys (keys.h) from the members that hold their values.
+// Makes the rows of the table of keys (key_table.h) from the members that hold their values.
 #pragma once
 
 #include <tuple>

@@ -3,26 +3,8 @@
 
 #include <algorithm>
 
-#include "config/key_makers.h"
-
 namespace tessera::config {
 namespace {
-
-/// Gives each list an item, so that the keys inside it have a default too.
-void note_defaults(Key& key, Item sample) {
-  if (key.resize) key.resize(sample, 1);
-  if (key.words && key.default_words.empty()) key.default_words = key.words(sample);
-  for (Key& each : key.keys) note_defaults(each, sample);
-}
-
-void visit_below(const Key& map, const std::string& prefix,
-                 const std::function<void(const Key&, const std::string&)>& visit) {
-  for (const Key& each : map.keys) {
-    if (each.is_alias) continue;
-    visit(each, prefix + each.name);
-    visit_below(each, prefix + each.name + ".", visit);
-  }
-}
 
 /// Adds an item to a list, or makes an optional map present.
 void read_item(const Key& key, const Given& given, Item at) {
@@ -50,7 +32,8 @@ void read_key(const Key& key, const Given& given, Item at) {
 }  // namespace
 
 Given Given::child(std::string_view key) const {
-  return {file, value[key] ? value[key] : value, (field.empty() ? "" : field + ".") + std::string(key)};
+  return {file, value[key] ? value[key] : value,
+          (field.empty() ? "" : field + ".") + std::string(key)};
 }
 
 void Given::for_each(const std::function<void(const Given&)>& visit) const {
@@ -68,22 +51,6 @@ const Key* Key::find(std::string_view key) const {
   const auto found =
       std::find_if(keys.begin(), keys.end(), [&](const Key& each) { return each.name == key; });
   return found == keys.end() ? nullptr : &*found;
-}
-
-const Key& root_key() {
-  static const Key kRoot = [] {
-    Key root = map("", "", thread_keys());
-    for (const std::vector<Key>& part : {server_keys(), scheduling_keys()})
-      root.keys.insert(root.keys.end(), part.begin(), part.end());
-    Settings sample;
-    note_defaults(root, {sample});
-    return root;
-  }();
-  return kRoot;
-}
-
-void for_each_key(const std::function<void(const Key&, const std::string&)>& visit) {
-  visit_below(root_key(), "", visit);
 }
 
 void read_entry(const Key& map, const Given& given, reader::Value entry, Item at) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table of all keys of the configuration file. Reading, `config view`, `config explain`, the
-// reference and the JSON Schema follow from it. It is immutable, and is read on any thread.
+// Key: one row of the table of the configuration's keys (key_table.h), and how a file is read by
+// it.
 #pragma once
 
 #include <functional>
@@ -61,11 +61,6 @@ struct Key {
 
   const Key* find(std::string_view key) const;
 };
-
-/// Returns the map at the top of the file, without apiVersion and kind.
-const Key& root_key();
-/// Calls `visit` with each key below the root that is no alias, and with its path.
-void for_each_key(const std::function<void(const Key&, const std::string&)>& visit);
 
 /// Reads one entry of a map into the settings.
 void read_entry(const Key& map, const Given& given, reader::Value entry, Item at);

@@ -317,11 +317,13 @@ Key profiles_key() {
   Key extends{"extends", "The profile that gives all other values.", {Form::Type::kText}};
   extends.read = [](const Given& given, Item) { given.file.text(given.value, given.field); };
   extends.default_words = {"default"};
-  Key all = maps("profiles", &Settings::profiles, "A list of named sets of choices.",
-                 {text("name", &Profile::name,
-                       "The names default, kueue-0.19, backfill, goodput, long-jobs and general "
-                       "are built in. The name kueue is short for kueue-0.19."),
-                  extends});
+  Key name =
+      required(text("name", &Profile::name,
+                    "The names default, kueue-0.19, backfill, goodput, long-jobs and general "
+                    "are built in. The name kueue is short for kueue-0.19."));
+  name.default_words = {yaml_text("")};
+  Key all =
+      maps("profiles", &Settings::profiles, "A list of named sets of choices.", {name, extends});
   for (const ProfileField& field : profile_fields()) {
     const std::size_t dot = field.path.find('.');
     const std::string group = dot == std::string::npos ? "" : field.path.substr(0, dot);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keys of a profile, with access by number for comparing and tuning. The table of all keys
-// (keys.h) takes its rows of profiles from here. It is immutable, and is read on any thread.
+// (key_table.h) takes its rows of profiles from here. It is immutable, and is read on any thread.
 #pragma once
 
 #include <cstdint>

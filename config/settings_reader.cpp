@@ -71,7 +71,6 @@ void SettingsReader::read_profile(const Given& given) {
   for (const ProfileField& field : profile_fields()) {
     if (has_value(value, field)) draft.values.emplace_back(&field, field.get(alone.profiles[0]));
   }
-  if (draft.name.empty()) return report(value, path + ".name", "a profile needs a name");
   const Settings defaults = built_in_settings();
   const Profile* const built_in = defaults.find_profile(draft.name);
   std::vector<Profile>& profiles = loaded_.settings.profiles;

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "config/keys.h"
+#include "config/key_table.h"
 #include "config/schema.h"
 #include "config/settings.h"
 #include "model/document/sink.h"

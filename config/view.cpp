@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "config/keys.h"
+#include "config/key_table.h"
 #include "config/schema.h"
 #include "topology/text/wording.h"
 

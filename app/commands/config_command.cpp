@@ -7,7 +7,7 @@
 #include "app/console/terminal.h"
 #include "app/session.h"
 #include "config/explain.h"
-#include "config/keys.h"
+#include "config/key_table.h"
 #include "config/profile_rules.h"
 #include "config/schema.h"
 #include "config/view.h"

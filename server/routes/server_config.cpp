@@ -10,7 +10,7 @@
 #include <map>
 #include <sstream>
 
-#include "config/keys.h"
+#include "config/key_table.h"
 #include "config/profile_rules.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/reader/load_settings.h"

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "config/explain.h"
-#include "config/keys.h"
+#include "config/key_table.h"
 #include "config/schema.h"
 #include "config/view.h"
 #include "ingest/reader/load_settings.h"
@@ -90,7 +90,7 @@ LoadedSettings with_field(const std::string& path, const std::string& value) {
 TEST(Settings, EveryFieldOfTheSchemaTakesItsChoicesOrTheEndsOfItsRange) {
   for (const ProfileField& field : profile_fields()) {
     const Form& form = field.form;
-    if (form.type == Form::Type::kChoices) continue;
+    if (form.type != Form::Type::kChoice && form.type != Form::Type::kNumber) continue;
     std::vector<std::pair<std::string, std::int64_t>> values;
     for (const std::string& choice : form.choices) {
       values.emplace_back(choice, static_cast<std::int64_t>(values.size()));

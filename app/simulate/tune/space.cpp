@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "config/keys.h"
+#include "config/key_table.h"
 #include "ingest/reader/load_settings.h"
 #include "topology/nodes/amounts.h"
 #include "topology/text/nearest.h"
