@@ -63,12 +63,14 @@ export function definitions(kind, entries) {
   return element("dl", { class: kind }, ...(kind === "figures" ? pairs.map((pair) => element("div", {}, ...pair)) : pairs.flat()));
 }
 
-/** @type {(columns: {head: Child, number?: boolean, sorted?: string}[], rows: Child[][]) => HTMLElement} */
+/** A narrow screen leaves out the columns that are `minor`.
+ * @type {(columns: {head: Child, number?: boolean, minor?: boolean, sorted?: string}[], rows: Child[][]) => HTMLElement} */
 export function table(columns, rows) {
-  const heads = columns.map(({ head, number, sorted }) =>
-    element("th", { scope: "col", class: number && "number", "aria-sort": sorted }, head));
+  const classes = columns.map(({ number, minor }) => [number && "number", minor && "minor"].filter(Boolean).join(" "));
+  const heads = columns.map(({ head, sorted }, i) =>
+    element("th", { scope: "col", class: classes[i], "aria-sort": sorted }, head));
   const lines = rows.map((row) =>
-    element("tr", {}, ...row.map((cell, i) => element("td", { class: columns[i].number && "number" }, cell))));
+    element("tr", {}, ...row.map((cell, i) => element("td", { class: classes[i] }, cell))));
   return element("table", {}, element("thead", {}, element("tr", {}, ...heads)), element("tbody", {}, ...lines));
 }
 

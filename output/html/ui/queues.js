@@ -68,7 +68,7 @@ function recentUse(accounts, warnings) {
   if (accounts.length === 0) return [];
   /** @type {(share: number) => string} */
   const percent = (share) => `${Math.round(100 * share)} %`;
-  const columns = ["Name", "Kind", "Weight", "Share of weight", "Recent use", "Share of use", "GPU-hours"].map((head, i) => ({ head, number: i > 1 }));
+  const columns = ["Name", "Kind", "Weight", "Share of weight", "Recent use", "Share of use", "GPU-hours"].map((head, i) => ({ head, number: i > 1, minor: !/Name|Share/.test(head) }));
   const rows = accounts.map((each) => [indented(each.depth, each.name), each.kind, String(each.weight), percent(each.weightShare),
     String(Number(each.recentUse.toPrecision(3))), percent(each.useShare), count(Math.round(each.gpuHours))]);
   return [element("h2", {}, "Recent use among siblings"), ...warnings.map((each) => element("p", { class: "bad" }, `${each}.`)), table(columns, rows)];
@@ -123,7 +123,7 @@ export const queues = {
     const demand = (queue) => gpus(queue, "used") + queue.waitingGpus;
     const busiest = items.filter(isLeaf).sort((a, b) => demand(b) - demand(a)).slice(0, MOST_BARS);
     const columns = ["Name", "Kind", "GPU quota", "GPUs used", "", "Borrowed", "Admitted", "Waiting", "GPUs waiting", "By resource"]
-      .map((head) => ({ head, number: /GPU|Borrowed|Admitted/.test(head) }));
+      .map((head) => ({ head, number: /GPU|Borrowed|Admitted/.test(head), minor: !/Name|GPU/.test(head) }));
     const canvas = element("canvas", { role: "img", "aria-label": "GPUs by queue, as in the table" });
     const frame = element("div", {}, canvas);
     frame.style.height = `${6 + 1.8 * busiest.length}rem`;

@@ -45,12 +45,13 @@ function result(item) {
 function heads(columns, parameters) {
   const descending = parameters.get("descending") === "true";
   return columns.map(({ head, sort, number }) => {
-    if (!sort) return { head, number };
+    const minor = !["Workload", "Result", "Reason"].includes(head);
+    if (!sort) return { head, number, minor };
     const chosen = (parameters.get("sort") ?? "position") === sort;
     const href = address("workloads", { sort, descending: chosen && !descending ? "true" : "", offset: "" }, parameters);
     const text = chosen ? `${head} ${descending ? "\u2193" : "\u2191"}` : head;
     const sorted = chosen ? (descending ? "descending" : "ascending") : undefined;
-    return { head: element("a", { href, "data-focus": `sort ${sort}` }, text), number, sorted };
+    return { head: element("a", { href, "data-focus": `sort ${sort}` }, text), number, minor, sorted };
   });
 }
 
