@@ -84,8 +84,10 @@ std::string recent_use_table(const api::Json& accounts, bool headers) {
   for (const api::Json& each : api::at(accounts, "items")) {
     const std::string indent(2 * std::min(each.value("depth", std::size_t{0}), kDeepest), ' ');
     table.add({indent + api::text_at(each, "name"), api::text_at(each, "kind"),
-               use_text(api::at(each, "weight")), fixed(100 * each.value("weightShare", 0.0), 0),
-               use_text(api::at(each, "recentUse")), fixed(100 * each.value("useShare", 0.0), 0),
+               use_text(api::at(each, "weight")),
+               fixed(std::round(100 * each.value("weightShare", 0.0)), 0),
+               use_text(api::at(each, "recentUse")),
+               fixed(std::round(100 * each.value("useShare", 0.0)), 0),
                fixed(each.value("gpuHours", 0.0), 1), api::text_at(each, "since")});
   }
   return table.text(headers);

@@ -58,6 +58,12 @@ class Checker {
             topologies_);
       check_nodes(flavor);
     }
+    if (inventory_.flavors.empty() && !inventory_.topologies.empty()) {
+      core::FlavorRecord implied;
+      implied.name = "default";
+      implied.topology = inventory_.topologies[0].name;
+      check_nodes(implied);
+    }
     for (const core::ClusterQueueRecord& queue : inventory_.cluster_queues) check_flavors(queue);
     for (const Workload& workload : inventory_.workloads) check_workload(workload);
     for (const topology::TopologySpec& one : inventory_.topologies) check_values(one);

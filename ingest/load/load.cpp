@@ -62,7 +62,7 @@ std::optional<PastTimes> past_of(const reader::Object& line) {
 std::string other_form_of(const reader::Object& line) {
   if (line.root["workload"]) return {};
   if (line.root["classes"]) return "this is a mix, and no trace: pass it with --mix";
-  if (!line.root["job_id"]) return {};
+  if (!line.root["job_id"] && !line.root["jobs"]) return {};
   return std::string("Slurm's JSON is not read as a history (right: ") + slurm::kSacctCommand + ")";
 }
 
@@ -197,8 +197,11 @@ std::optional<ObjectHeader> Loader::State::type_of(const reader::Object& object)
 /// Returns false for a line of a trace. Other objects get one error for each file and kind.
 bool Loader::State::refuse_other_history(const reader::Object& line) {
   const std::string_view kind = line.root["kind"] ? line.root["kind"].text() : line.list_kind;
+  if (!refused_histories_.empty() && refused_histories_.contains({std::string(line.file), ""}))
+    return true;
   if (const std::string other = other_form_of(line); !other.empty()) {
-    if (refused_histories_.emplace(line.file, "").second) refuse(line, line.root, "", other);
+    refused_histories_.emplace(line.file, "");
+    refuse(line, line.root, "", other);
     return true;
   }
   if (kind.empty() || line.root["time"] || line.root["workload"]) return false;

@@ -131,12 +131,14 @@ std::map<std::string, std::int64_t> added_rule_counts(const solver::FlavorView* 
 /// Says why the flavor's topology has no host.
 std::string no_hosts_text(const ClusterView& cluster, const std::string& flavor,
                           const solver::FlavorView& view) {
+  core::FlavorRecord record;  // The input may have no flavor.
+  record.name = flavor;
   for (const core::FlavorRecord& each : cluster.flavors()) {
-    if (each.name != flavor) continue;
-    if (std::string why = core::why_no_node_is_in(each, &view.tree().topology(), cluster.nodes());
-        !why.empty())
-      return why;
+    if (each.name == flavor) record = each;
   }
+  if (std::string why = core::why_no_node_is_in(record, &view.tree().topology(), cluster.nodes());
+      !why.empty())
+    return why;
   return "no node of flavor " + flavor + " is ready and not cordoned";
 }
 

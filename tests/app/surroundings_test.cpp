@@ -14,12 +14,8 @@ using testing::Not;
 struct SlurmSite : testing::Test {
   /// `variable` is written as NAME=VALUE.
   Answer options(const std::string& script, const std::string& variable = "UNUSED=1") const {
-    setenv(variable.substr(0, variable.find('=')).c_str(),
-           variable.substr(variable.find('=') + 1).c_str(), 1);
-    Answer answer = tessera({"schedule", "-C", scratch.path(""), "-f",
-                             jobs.file("train.sh", "#!/bin/bash\n" + script), "-o", "slurm"});
-    unsetenv(variable.substr(0, variable.find('=')).c_str());
-    return answer;
+    return execute({"/usr/bin/env", variable, TESSERA_BINARY, "schedule", "-C", scratch.path(""),
+                    "-f", jobs.file("train.sh", "#!/bin/bash\n" + script), "-o", "slurm"});
   }
 
   const Scratch scratch, jobs;
@@ -70,6 +66,17 @@ TEST(NamespaceFlag, SuppliesTheNamespaceOfAManifestWithoutOne) {
   EXPECT_EQ((TreeScene{{1}, job}.run({"explain", "a", "-n", "ml"}).exit), 0);
   EXPECT_THAT((TreeScene{{1}, indexed_job("lab/a", 1)}.run({"schedule", "-n", "ml"}).err),
               HasSubstr("no workload of -f is in the namespace ml"));
+}
+
+TEST(MisspelledLevel, IsNamedAlthoughTheInputHasNoFlavor) {
+  const Scratch scratch;
+  const std::string cluster =
+      scratch.file("cluster.jsonl",
+                   rack_nodes(2) + R"({"apiVersion": "kueue.x-k8s.io/v1beta2", "kind": "Topology",
+        "metadata": {"name": "t"}, "spec": {"levels": [{"nodeLabel": "rak"}]}})");
+  EXPECT_THAT(tessera({"validate", "-C", cluster}).err, HasSubstr("has the label rak"));
+  EXPECT_THAT(tessera({"schedule", "-C", cluster, "-f", "-"}, indexed_job("a", 1)).out,
+              HasSubstr("has the label rak"));
 }
 
 TEST(ProvisioningConfig, IsCheckedInFiles) {
