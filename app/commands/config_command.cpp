@@ -79,7 +79,7 @@ api::Json schema_of_choice(const config::Form& form) {
 api::Json schema_of_value(const config::Key& key) {
   using enum config::Form::Type;
   const config::Form& form = key.form;
-  const api::Json scalar{{"type", {"string", "number", "boolean", "null"}}};
+  api::Json scalar{{"type", {"string", "number", "boolean", "null"}}};
   const auto list_of = [](const api::Json& item) {
     return api::Json{{"type", {"array", "null"}}, {"items", item}};
   };

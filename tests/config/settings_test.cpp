@@ -405,7 +405,7 @@ TEST(Keys, EveryDurationTakesBothForms) {
     }
   });
   EXPECT_EQ(parse("waitForPodsReady: {timeout: 1.5h}\n").settings.pods_ready->timeout,
-            90 * 60 * kNanosPerSecond);
+            5400 * kNanosPerSecond);
 }
 
 TEST(Settings, TheValidRestSurvives) {
