@@ -7,6 +7,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
+#include "ingest/fields/fields.h"
 #include "model/siblings.h"
 #include "topology/text/nearest.h"
 
