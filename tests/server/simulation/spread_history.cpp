@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Random histories in which the Jobs of a service repel each other by rack, beside a backlog,
 // failing nodes, failovers and faults of the network.
+#include <algorithm>
+
 #include "tests/server/simulation/failover_history.h"
 
 namespace tessera::simulation {
@@ -22,6 +24,7 @@ class SpreadHistory : public FailoverHistory {
     options_.settings.lease_duration = 5 * kSecond;
     server.observe([this](const std::string& resource, const Json& before, const Json& after) {
       if (resource == "gangs") check_admission(before, after);
+      if (resource == "pods") check_release(before, after);
     });
     keep_replicas_running();
     run(15);
@@ -77,19 +80,48 @@ class SpreadHistory : public FailoverHistory {
                        loop.between(5, 60) * kSecond);
   }
 
+  static std::string rack_of(const std::string& node) { return node.substr(0, node.find('-')); }
+
   /// Returns an empty text unless the Gang is an admitted replica.
   static std::string rack_held(const Json& gang) {
     if (!is_admitted(gang) || !owner_of(gang).starts_with("replica")) return {};
     const std::vector<std::string> hosts = hosts_in(admission_of(gang));
-    return hosts.empty() ? "" : hosts[0].substr(0, hosts[0].find('-'));
+    return hosts.empty() ? "" : rack_of(hosts[0]);
+  }
+
+  bool has_released_pod(const Json& gang) {
+    return std::ranges::any_of(workloads.pods_of(owner_of(gang)), [&](const std::string& name) {
+      const Json& pod = server.get("pods", name);
+      return is_live(pod) && !node_of(pod).empty();
+    });
+  }
+
+  /// A new leader withdraws an earlier leader's admission that has released no pod. That write can
+  /// arrive after the new leader's own admissions.
+  bool is_void_for(const Json& other, const Json& gang) {
+    return number(other, {"status", "term"}) < number(gang, {"status", "term"}) &&
+           !has_released_pod(other);
   }
 
   void check_admission(const Json& before, const Json& gang) {
     const std::string rack = rack_held(gang);
     if (rack.empty() || rack == rack_held(before)) return;
     for (const auto& [name, other] : server.all("gangs")) {
-      if (name != name_of(gang) && rack_held(other) == rack)
+      if (name != name_of(gang) && rack_held(other) == rack && !is_void_for(other, gang))
         checker.report(4, name_of(gang) + " is admitted beside its sibling " + name);
+    }
+  }
+
+  /// Proves that an admission that counted as void is never carried out beside a sibling.
+  void check_release(const Json& before, const Json& pod) {
+    if (!is_live(pod) || !owner_of(pod).starts_with("replica")) return;
+    const std::string node = node_of(pod);
+    if (node.empty() || (!before.is_null() && !node_of(before).empty())) return;
+    for (const auto& [name, other] : server.all("gangs")) {
+      const bool is_sibling_in_rack =
+          owner_of(other) != owner_of(pod) && rack_held(other) == rack_of(node);
+      if (is_sibling_in_rack && has_released_pod(other))
+        checker.report(4, name_of(pod) + " is released beside its sibling " + name);
     }
   }
 
