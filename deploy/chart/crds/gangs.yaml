@@ -19,7 +19,7 @@ spec:
     - {name: Ready, type: string, jsonPath: .status.ready}
     - {name: Racks, type: integer, jsonPath: .status.racks}
     - {name: Reason, type: string, jsonPath: .status.reason}
-    - {name: Start, type: string, jsonPath: .status.requeueState.startsAt}
+    - {name: Start, type: string, jsonPath: .status.requeueState.startsBy}
     - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
     - {name: Message, type: string, jsonPath: .status.message, priority: 1}
     schema:

@@ -213,8 +213,11 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
   if (gang.reason == core::Reason::kPatience)
     out["requeueState"]["queuedAt"] = ingest::timestamp_text(gang.queued_since());
   if (!status.profile.empty()) out["requeueState"]["profile"] = status.profile;
-  if (gang.starts_at != INT64_MIN)
-    out["requeueState"]["startsAt"] = ingest::timestamp_text(gang.starts_at);
+  if (gang.starts_at != INT64_MIN) {
+    const std::string start = ingest::timestamp_text(gang.starts_at);
+    out["requeueState"]["startsAt"] = start;
+    out["requeueState"]["startsBy"] = gang.start_is_guess ? "unknown" : start;
+  }
   if (!gang.facts.suspect_nodes.empty())
     out["requeueState"]["suspectNodes"] = gang.facts.suspect_nodes;
   if (gang.shed) out["requeueState"]["shed"]["admission"] = packed_json(*gang.shed);

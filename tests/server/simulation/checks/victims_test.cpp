@@ -121,6 +121,16 @@ TEST_F(Victims, AReservationDoesNotWaitForAService) {
   run(10);
   EXPECT_THAT(running("beside-web"), SizeIs(3));
   EXPECT_THAT(text(gang_status("wide"), {"requeueState", "startsAt"}), HasSubstr("T09:00:"));
+  EXPECT_THAT(text(gang_status("wide"), {"requeueState", "startsBy"}), HasSubstr("T09:00:"));
+}
+
+TEST_F(Victims, AGangShowsNoStartThatRestsOnAGuess) {
+  add_job({"endless"});
+  serve({"reserving"});
+  add_job({"wide", 4});
+  run(5);
+  EXPECT_THAT(text(gang_status("wide"), {"requeueState", "startsAt"}), Not(IsEmpty()));
+  EXPECT_EQ(text(gang_status("wide"), {"requeueState", "startsBy"}), "unknown");
 }
 
 TEST_F(Victims, AReservationOutlastsACordonDuringOtherChanges) {
