@@ -2,8 +2,10 @@
 #include "app/commands/reference_text.h"
 
 #include <CLI/CLI.hpp>
+#include <array>
 #include <map>
 #include <sstream>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -12,6 +14,7 @@ namespace {
 
 struct CommandHelp {
   std::string words, about, help;
+  bool has_subcommands = false;
 };
 
 /// Adds every command below `parent`, without the footer that it inherits.
@@ -28,7 +31,8 @@ void add_helps(const CLI::App& parent, const std::string& words, std::vector<Com
       if (!line.empty() || !help.ends_with("\n\n")) help += line + "\n";
     }
     help.erase(help.find_last_not_of('\n') + 1);
-    out.push_back({words + " " + each->get_name(), each->get_description(), help + "\n"});
+    out.push_back({words + " " + each->get_name(), each->get_description(), help + "\n",
+                   !each->get_subcommands([](const CLI::App*) { return true; }).empty()});
     add_helps(*each, words + " " + each->get_name(), out);
   }
 }
@@ -71,6 +75,26 @@ std::map<std::string, std::string> shared_flags(const std::vector<CommandHelp>& 
   return shared;
 }
 
+/// Shared flags that commands take together. A command that has all of them names only the set.
+struct FlagSet {
+  std::string_view name, flags;
+};
+constexpr auto kFlagSets = std::to_array<FlagSet>({
+    {"common", " `--strict` `--verbose` `--quiet` `--color` `--timeout`"},
+    {"server",
+     " `--server` `--token-file` `--certificate-authority` `--client-certificate` `--client-key`"},
+    {"Kubernetes", " `--live` `--kubeconfig` `--context`"},
+    {"trace", " `--gpu-factor` `--rows` `--load` `--columns` `--start-time` `--checkpoint`"},
+});
+
+std::string with_names_of_sets(std::string flags) {
+  for (const FlagSet& set : kFlagSets) {
+    if (const std::size_t at = flags.find(set.flags); at != std::string::npos)
+      flags.erase(at, set.flags.size()).append(" *").append(set.name).append("*");
+  }
+  return flags;
+}
+
 /// Leaves out the examples, but not the remarks below them.
 std::string section_of(const CommandHelp& command,
                        const std::map<std::string, std::string>& shared) {
@@ -90,7 +114,8 @@ std::string section_of(const CommandHelp& command,
     }
   }
   return "\n## " + command.words + "\n\n```text\n" + own + "```\n" +
-         (names.empty() ? "" : "\n[Shared flags](#shared-flags):" + names + "\n");
+         (names.empty() ? ""
+                        : "\n[Shared flags](#shared-flags):" + with_names_of_sets(names) + "\n");
 }
 
 std::string roff(const std::string& text) {
@@ -109,12 +134,17 @@ std::string verbatim(const std::string& text) { return ".PP\n.nf\n" + roff(text)
 std::string commands_markdown(const CLI::App& app) {
   const std::vector<CommandHelp> helps = helps_of(app);
   const std::map<std::string, std::string> shared = shared_flags(helps);
-  std::string index, sections =
-                         "\n## Shared flags\n\nEach command names those that it takes besides "
-                         "`--help`, which also shows examples.\n\n```text\n";
+  std::string index,
+      sections =
+          "\n## Shared flags\n\nEach command names those that it takes besides "
+          "`--help`, which also shows examples. A word in italics stands for a set:\n\n";
+  for (const FlagSet& set : kFlagSets)
+    sections.append("- *").append(set.name).append("*:").append(set.flags).append("\n");
+  sections += "\n```text\n";
   for (const auto& each : shared) sections += each.second;
   sections += "```\n";
   for (const CommandHelp& each : helps) {
+    if (each.has_subcommands) continue;
     std::string anchor = each.words;
     std::replace(anchor.begin(), anchor.end(), ' ', '-');
     index += "| [`" + each.words + "`](#" + anchor + ") | " + each.about + " |\n";
