@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 cmake_minimum_required(VERSION 3.25)
-project(tessera VERSION 0.9.0 LANGUAGES CXX)
+project(tessera VERSION 0.10.0 LANGUAGES CXX)
 
 option(TESSERA_TESTS "Build the tests" ON)
 option(TESSERA_BENCH "Build the benchmarks" OFF)

@@ -156,12 +156,13 @@ TEST_F(Serve, TheFilesOfFormat1AreReadAndDecidedAlike) {
 
 /// All folders hold waiting, admitted, running and evicted workloads, and open effects. Those of
 /// format 2 were upgraded from format 1, and have a compressed body in a snapshot.
-/// Those of versions 0.7 and 0.8 began empty, and have victims that are still ending.
+/// Those of versions 0.7 and later began empty, and have victims that are still ending.
 TEST_F(Serve, FoldersOfEachFormatOpenWithEveryObjectAndAdmission) {
   const std::string golden = source_file("tests/data/journal/");
   configure("", "effects: {url: 'http://" + host + ":7273/'}\n");
-  for (const std::string how : {"format-1/stopped", "format-1/killed", "format-2/stopped",
-                                "format-2/killed", "format-2/killed-0.7", "format-2/killed-0.8"}) {
+  for (const std::string how :
+       {"format-1/stopped", "format-1/killed", "format-2/stopped", "format-2/killed",
+        "format-2/killed-0.7", "format-2/killed-0.8", "format-2/killed-0.9"}) {
     std::filesystem::remove_all(data);
     std::filesystem::copy(golden + how, data);
     EXPECT_EQ(tessera({"replay", "--data-dir", data}).exit, 0) << how;
@@ -176,14 +177,19 @@ TEST_F(Serve, FoldersOfEachFormatOpenWithEveryObjectAndAdmission) {
   }
 }
 
-TEST_F(Serve, AFolderOfVersion08KeepsThePastUseOfEveryAccount) {
-  const std::string golden = source_file("tests/data/journal/format-2/killed-0.8");
-  std::filesystem::copy(golden, data);
+TEST_F(Serve, FoldersOfEarlierVersionsKeepThePastUseOfEveryAccount) {
   configure("", "admissionFairSharing: {usageHalfLifeTime: 720h}\neffects: {url: 'http://" + host +
                     ":7273/'}\n");
-  ASSERT_TRUE(start()) << log;
-  EXPECT_EQ(get("/-/ledger")["entries"],
-            api::json_of(read_file(golden + "-ledger.json"))["entries"]);
+  for (const std::string version : {"0.8", "0.9"}) {
+    const std::string golden = source_file("tests/data/journal/format-2/killed-" + version);
+    std::filesystem::remove_all(data);
+    std::filesystem::copy(golden, data);
+    ASSERT_TRUE(start()) << log;
+    EXPECT_EQ(get("/-/ledger")["entries"],
+              api::json_of(read_file(golden + "-ledger.json"))["entries"])
+        << version;
+    end(SIGTERM);
+  }
 }
 
 TEST_F(Serve, TheGuideToPastUseShowsWhatUsagePrints) {

@@ -45,7 +45,7 @@ TEST_P(StoredGangs, UseQuotaUntilTheyEnd) {
   EXPECT_THAT(says("held"), StartsWith("Waiting Inactive"));
 }
 
-INSTANTIATE_TEST_SUITE_P(Releases, StoredGangs, testing::Values("0.6", "0.7", "0.8"));
+INSTANTIATE_TEST_SUITE_P(Releases, StoredGangs, testing::Values("0.6", "0.7", "0.8", "0.9"));
 
 /// The same leader wrote this ledger. The only job of the LocalQueue `past` had ended by then.
 struct StoredLedger : StoredGangs {};
@@ -75,7 +75,7 @@ TEST_P(StoredLedger, KeepsThePastUseOfEveryAccount) {
   EXPECT_THAT(after, Contains(before.back()));
 }
 
-INSTANTIATE_TEST_SUITE_P(Releases, StoredLedger, testing::Values("0.8"));
+INSTANTIATE_TEST_SUITE_P(Releases, StoredLedger, testing::Values("0.8", "0.9"));
 
 }  // namespace
 }  // namespace tessera::simulation
