@@ -90,7 +90,8 @@ class SpreadHistory : public FailoverHistory {
   }
 
   bool has_released_pod(const Json& gang) {
-    return std::ranges::any_of(workloads.pods_of(owner_of(gang)), [&](const std::string& name) {
+    const auto pods = workloads.pods_of(owner_of(gang));
+    return std::any_of(pods.begin(), pods.end(), [&](const std::string& name) {
       const Json& pod = server.get("pods", name);
       return is_live(pod) && !node_of(pod).empty();
     });
