@@ -193,14 +193,14 @@ std::vector<core::Order> adoptions(const Mirror& mirror,
     if (complete_admission(mirror, gang, *held)) adoption.admission = held;
     adoption.reason = core::EvictionReason::kWithdrawn;
     const core::GangProgress& progress = mirror.records().at(key).progress;
-    if ((released || progress.ran) && !adoption.shed &&
-        profile.open_slots != config::OpenSlots::kMove)
+    const bool has_begun = released || progress.ran;
+    if (has_begun && !adoption.shed && profile.open_slots != config::OpenSlots::kMove)
       open_broken_slots(mirror, gang, *held, progress, profile, now, adoption);
     const core::Admission& kept =
         adoption.admission->has_open_slots() && !released ? *adoption.admission : *held;
     // A deposed leader may have written it after its successor gave the quota to another gang.
-    adoption.evicting = (!released && term < last_term) ||
-                        !book(kept, members, mirror.nodes(), released || progress.ran, booked);
+    adoption.evicting =
+        (!has_begun && term < last_term) || !book(kept, members, mirror.nodes(), has_begun, booked);
   }
   adopt_from_predecessors(mirror, gangs, orders);
   return orders;

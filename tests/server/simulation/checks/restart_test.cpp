@@ -147,6 +147,19 @@ TEST_F(Restart, RestartsShareOneMaxWaitEvenAcrossAFailover) {
   EXPECT_EQ(number(gang_status("urgent"), {"requeueState", "count"}), 1);
 }
 
+TEST_F(Restart, TheGangKeepsItsNodesIfTheLastLeaderHasNotWrittenItsGang) {
+  train_beside_backlog(4);
+  refuse({"update", "gangs/job-urgent"}, 500);
+  fail_over({"goodput"});
+  replicas.back().terminate();
+  allow_all();
+  workloads.crash("urgent");
+  run(1);
+  serve({"goodput"});
+  run(20);
+  expect_one_admission(4);
+}
+
 TEST_F(Restart, RunningWholeForMaxWaitRenewsTheTimeWithoutAWrite) {
   train_beside_backlog(4);
   crash_for(400);
