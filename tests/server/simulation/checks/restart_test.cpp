@@ -160,6 +160,26 @@ TEST_F(Restart, TheGangKeepsItsNodesIfTheLastLeaderHasNotWrittenItsGang) {
   expect_one_admission(4);
 }
 
+TEST_F(Restart, TheGangStaysInOneRackIfTheNodeOfItsLastPodRegistersAgain) {
+  add_job({"train", 2});
+  add_job({"rest", 2});
+  serve();
+  add_rack("s", 2);
+  const std::string failed = node(pod("train", 0)), survivor = pod("train", 1);
+  const Json old = server.get("nodes", node(survivor));
+  controllers.set_orphan_delay(40 * kSecond);
+  controllers.set_gpus(failed, 0);
+  run(5);
+  server.erase("nodes", name_of(old));
+  run(10);
+  server.put("nodes", old);
+  run(10);
+  controllers.set_gpus(failed, kGpusPerNode);
+  run(10);
+  EXPECT_THAT(nodes("train"), testing::UnorderedElementsAre(failed, name_of(old)));
+  EXPECT_THAT(running("train"), Contains(survivor));
+}
+
 TEST_F(Restart, RunningWholeForMaxWaitRenewsTheTimeWithoutAWrite) {
   train_beside_backlog(4);
   crash_for(400);
