@@ -86,25 +86,41 @@ class RepairTurns {
       const Promise* old = promise_of(each.gang);
       if (old != nullptr && old->holds_free_nodes()) usage_.end_promise(each.gang);
     }
-    for (const Replace& each : asked) {
-      if (victims_.contains(each.gang)) continue;
-      if (held(each.gang).admission->has_open_slots()) {
-        complete(held(each.gang));
+    std::vector<const Replace*> repairs, admissions;
+    for (const Replace& each : asked)
+      (has_not_begun(each.gang) ? admissions : repairs).push_back(&each);
+    serve(repairs);
+    serve(admissions);
+    return std::move(out_);
+  }
+
+ private:
+  /// Moving such a gang is like admitting it, so it takes no node that an open slot can hold.
+  bool has_not_begun(GangId gang) const {
+    const Admitted own = held(gang);
+    const RepairTerms& terms = own.workload->status.repair;
+    return terms.stage == Stage::kUndamaged && terms.without_failure &&
+           context_.options->profile.open_slots != config::OpenSlots::kMove;
+  }
+
+  void serve(const std::vector<const Replace*>& asked) {
+    for (const Replace* each : asked) {
+      if (victims_.contains(each->gang)) continue;
+      if (held(each->gang).admission->has_open_slots()) {
+        complete(held(each->gang));
       } else {
-        take(plan_replacement(context_, each));
+        take(plan_replacement(context_, *each));
       }
     }
-    for (Replacement& failure : incomplete_) {
+    for (Replacement& failure : std::exchange(incomplete_, {})) {
       if (victims_.contains(failure.gang)) continue;
       move_independent_slots(held(failure.gang));
       const Admitted gang = held(failure.gang);
       hold_free_nodes(gang);
       if (gang.admission->has_open_slots()) take(std::move(failure));
     }
-    return std::move(out_);
   }
 
- private:
   Admitted held(GangId gang) const {
     Admitted own = context_.worlds->live().at(gang);
     if (const auto revised = with_terms_.find(gang); revised != with_terms_.end())

@@ -127,6 +127,21 @@ TEST_F(Repair, AGangThatCanBeCompletedTakesTheNodeThatAnotherHolds) {
   EXPECT_THAT(says("first"), Not(HasSubstr("room is held")));
 }
 
+TEST_F(Repair, AGangThatHasNotRunDoesNotMoveToAHeldNode) {
+  lose_two_nodes();
+  add_rack("s", 2);
+  workloads.limit_pods("late", 0);
+  server.erase("jobs", "small");
+  add_job({"late", 1, Way::kSuspend});
+  set_gpus({"r-0"}, kGpusPerNode);
+  for (const char* name : {"s-0", "s-1"})
+    server.patch("nodes", name, {{"spec", {{"unschedulable", true}}}});
+  run(5);
+  workloads.limit_pods("late", INT64_MAX);
+  set_gpus({"r-1"}, kGpusPerNode);
+  expect_repaired("train", 4);
+}
+
 TEST_F(Repair, AnOpenSlotPreemptsAndItsGangWaitsForTheVictim) {
   occupy_spare({"hasty"});
   workloads.stop_controller("low");
