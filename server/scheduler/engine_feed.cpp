@@ -206,7 +206,7 @@ void EngineFeed::add_change(const std::string& key, const live::GangPtr& before,
   const live::GangPtr after = gangs_.find(key);
   const core::GangId id = in_engine(before) ? ids_.at(key) : core::kNoGang;
   if (id == core::kNoGang || !in_engine(after) || before->workload->uid != after->workload->uid ||
-      holds_otherwise(*before, *after)) {
+      holds_otherwise(*before, *after) || oversized_.contains(key)) {
     if (id != core::kNoGang) instant.inputs.emplace_back(core::Finish{id});
     ids_.erase(key);
     keys_.erase(id);
@@ -264,7 +264,7 @@ EngineFeed::Instant EngineFeed::end_evictions(Instant instant, const Turn& turn)
     add_observations(instant.inputs, turn.now);
   }
   instant = {};
-  if (!released_.empty()) {
+  if (!released_.empty() || !oversized_.empty()) {
     Gangs told;
     for (const auto& [key, before] : gangs_.touched()) {
       const live::GangPtr gang = gangs_.find(key);
@@ -273,6 +273,7 @@ EngineFeed::Instant EngineFeed::end_evictions(Instant instant, const Turn& turn)
     instant.inputs = turn.read_again({released_.begin(), released_.end()});
     add_touched(told, instant);
     released_.clear();
+    oversized_.clear();
   }
   for (const auto& [key, eviction] : turn.evictions) {
     const live::GangPtr gang = gangs_.find(key);
@@ -423,7 +424,11 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   if (change.kind == kSuspended && gang.workload->active) live::set_active(gang, false);
   if (change.kind == kSuspended || change.kind == kSpared) live::set_promise(gang, nullptr);
   if (change.kind == kSuspended) live::end_repair(gang);
-  if (change.kind == kShrunk) live::end_shedding(gang);
+  if (change.kind == kShrunk) {
+    const std::int64_t asked = live::engine_form(gang)->total_pods();
+    live::end_shedding(gang);
+    if (live::engine_form(gang)->total_pods() < asked) oversized_.insert(keys_.at(change.gang));
+  }
   if (change.kind != kEvicting) return;
   live::begin_eviction(gang, change, now);
   if (orders_by_eviction_ && change.reason == core::EvictionReason::kPodsReadyTimeout)

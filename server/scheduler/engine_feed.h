@@ -107,7 +107,9 @@ class EngineFeed {
   Places untold_;  // they differ from known_, and no gang uses them
   live::HashMap<std::string, core::GangId> ids_;
   std::unordered_map<core::GangId, std::string> keys_;
-  std::set<std::string> released_;                          // in the present call
+  std::set<std::string> released_;  // in the present call
+  /// These were scaled down while they shed pods, and would grow back to the size that they held.
+  std::set<std::string> oversized_;
   std::unordered_set<core::GangId> refused_;                // in the present call
   std::unordered_map<std::uint64_t, core::Reason> shapes_;  // their last refusals, by hash
 };

@@ -538,5 +538,26 @@ TEST_F(Victims, APromiseEndsWhenOneOfSeveralVictimsCannotStop) {
   EXPECT_THAT(running("low"), SizeIs(2));
 }
 
+TEST_F(Victims, AJobThatIsScaledDownWhileItShedsPodsDoesNotPreemptForItsOldSize) {
+  Json middle = named("middle");
+  middle["value"] = 10;
+  server.put("priorityclasses", middle);
+  add_stateful_set({"low", 1});
+  workloads.add_budget("low", 0);
+  serve();
+  run(10);
+  add_job({.name = "sweep", .pods = 4, .priority_class = "middle", .minimum = 1});
+  run(10);
+  controllers.delay_next_step(pod("sweep", 2), 10 * kSecond);
+  add_job(urgent(1));
+  run(2);
+  workloads.resize("sweep", 2);
+  run(20);
+  ASSERT_THAT(running("urgent"), SizeIs(1));
+  server.erase("poddisruptionbudgets", "low");
+  run(20);
+  EXPECT_THAT(events("low"), Not(HasSubstr("Preempted")));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
