@@ -300,8 +300,12 @@ bool Checker::fits(const Json& owner, Usage& used) {
   const std::string& queue = text(owner, {"metadata", "labels", kQueueLabel});
   std::int64_t gpus = gpus_of(pod);
   for (const std::string& name : workloads_.pods_of(name_of(owner))) {
-    if (is_terminating(server_.get("pods", name))) return false;
-    gpus = std::max(gpus, gpus_of(server_.get("pods", name)));
+    const Json& each = server_.get("pods", name);
+    // A Job that a user has resumed keeps such pods if its controller misses the suspension.
+    const bool is_foreign = is_live(each) && node_of(each).empty() && !is_gated(each) &&
+                            text(each, {"spec", "schedulerName"}) != "tessera";
+    if (is_terminating(each) || is_foreign) return false;
+    gpus = std::max(gpus, gpus_of(each));
   }
   if (workloads_.is_limited(name_of(owner)) || server_.get("localqueues", queue).is_null() ||
       free_quota(queue, used) < least_pods(owner) * gpus)

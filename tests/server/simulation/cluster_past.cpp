@@ -129,6 +129,9 @@ void ClusterPast::note_pod(const Json& before, const Json& after) {
   if (is_idle_check(before) || is_idle_check(after)) return;
   const std::string from = node_of(before), to = node_of(after);
   if (from != to) by_node_[from].usage_changed = by_node_[to].usage_changed = loop_.now();
+  if (!from.empty() && to.empty())
+    freed_[text(before, {"metadata", "annotations", "tessera.dev/cluster-queue"})].emplace(
+        loop_.now(), gpus_of(before));
   if (!is_terminating(before) && is_terminating(after)) terminated_[name_of(after)] = loop_.now();
   if (before.is_null()) by_workload_[app].created_pod = loop_.now();
   if (!before.is_null() && !has_ended(before) && !is_live(after))
@@ -357,6 +360,12 @@ std::map<std::string, std::int64_t> ClusterPast::charged_gpus() {
       charged[text(pod, {"metadata", "annotations", "tessera.dev/cluster-queue"})] += gpus_of(pod);
   }
   return charged;
+}
+
+std::int64_t ClusterPast::gpus_freed_since(const std::string& queue, std::int64_t since) {
+  std::int64_t gpus = 0;
+  for (const auto& [time, each] : freed_[queue]) gpus += time >= since ? each : 0;
+  return gpus;
 }
 
 bool ClusterPast::has_own_quota(const std::string& queue, std::int64_t gpus,

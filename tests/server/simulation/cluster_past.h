@@ -93,6 +93,8 @@ class ClusterPast {
   std::map<std::string, std::int64_t> booked_gpus();
   /// Returns by queue at least the GPUs that admissions, promises and pods are charged for.
   std::map<std::string, std::int64_t> charged_gpus();
+  /// Returns the GPUs of the queue's pods that have left their nodes since that time.
+  std::int64_t gpus_freed_since(const std::string& queue, std::int64_t since);
   /// Returns true if the queue can get that many GPUs more without borrowing.
   bool has_own_quota(const std::string& queue, std::int64_t gpus,
                      std::map<std::string, std::int64_t> charged);
@@ -126,6 +128,8 @@ class ClusterPast {
   std::map<std::string, NodePast> by_node_;
   LastTimes changed_, borrowed_, within_quota_;
   LastTimes terminated_, got_slot_;  // by pod, and by "WORKLOAD/NODE"
+  std::map<std::string, std::multimap<std::int64_t, std::int64_t>>
+      freed_;  // GPUs by queue and time
   std::int64_t protected_gpus_ = 0;
 };
 

@@ -107,9 +107,12 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_start(const Json& gan
   const bool keeps_added_pod =
       is_job && size > 0 && pods.bound >= size && number(owner, {"spec", "backoffLimit"}) < 1000;
   std::string checks;
+  bool has_leaving_check = false;
   for (const std::string& name : workloads_.pods_of("idle")) {
     const Json& pod = server_.get("pods", name);
-    if (is_live(pod) && std::count(hosts.begin(), hosts.end(), node_of(pod)) > 0) checks += name;
+    if (std::count(hosts.begin(), hosts.end(), node_of(pod)) == 0) continue;
+    if (is_live(pod)) checks += name;
+    has_leaving_check = has_leaving_check || is_terminating(pod);
   }
   const bool backs_off = past_.may_back_off(owner_of(gang));
   const bool can_start = is_job && pods.released == 0 && pods.live >= std::ssize(hosts) &&
@@ -133,7 +136,7 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_start(const Json& gan
       {"a pod of another scheduler does not yield", can_start && !checks.empty(), kBindTimeout,
        checks + std::to_string(number(gang, {"status", "term"}))},
       {"the API server denies its releases",
-       can_start && checks.empty() && network_.denies_releases, 0},
+       can_start && checks.empty() && !has_leaving_check && network_.denies_releases, 0},
   };
 }
 
@@ -158,7 +161,8 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_damage(const Json& ga
   // A pod on a deleted node is not replaced until the garbage collector has removed it.
   const bool awaits_successor =
       pods.running < pods.live &&
-      text(gang, {"status", "message"}).ends_with("it will preempt when its pods exist") &&
+      text(gang, {"status", "message"}).find("it will preempt when its pods exist") !=
+          std::string::npos &&
       !text(gang, {"status", "message"}).starts_with("pod ");
   const std::int64_t grace = number(group, {"spec", "stalenessGracePeriod"}) * kSecond;
   const WorkloadPast& past = past_.workload(name);

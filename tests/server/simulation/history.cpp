@@ -443,6 +443,7 @@ class History : public Cluster {
     const auto kind = loop.one_of<std::string>({"jobs", "pods", "kueue", "gangs", "topologies",
                                                 "queues", "resourceflavors", "persistent"});
     network.note("the API server suffers a denial of " + kind);
+    network.denies_gangs = kind == "gangs";
     network.intercept = [kind](const Request& request) -> std::optional<Answer> {
       const bool reads = request.verb == "list" || request.verb == "watch";
       if (request.resource.find(kind) == std::string::npos ||
@@ -451,7 +452,12 @@ class History : public Cluster {
       // Without the permission to read volumes, Tessera leaves them to kube-scheduler.
       return kind == "persistent" ? Answer{500, "", "unavailable"} : Answer{403, "", "forbidden"};
     };
-    sometime([this] { network.intercept = nullptr; });
+    sometime([this] { end_denial(); });
+  }
+
+  void end_denial() {
+    network.intercept = nullptr;
+    network.denies_gangs = false;
   }
 
   void harm_replica() {
@@ -511,13 +517,26 @@ class History : public Cluster {
     loop.after(loop.between(kSecond, 10 * kSecond), [this] { keep_replicas_running(); });
   }
 
+  /// A gang whose search for victims had to keep off reserved hosts is tried again with the next
+  /// change of any pod, and in a real cluster that never takes long.
+  void run_short_pod() {
+    if (server.all("nodes").empty()) return;
+    Json pod = named("cron");
+    pod["spec"]["containers"][0] = {{"name", "main"}};
+    pod["spec"]["nodeName"] = server.all("nodes").begin()->first;
+    pod["status"]["phase"] = "Running";
+    server.put("pods", pod);
+    run(5);
+    server.erase("pods", "cron");
+  }
+
   void come_to_rest() {
     constexpr int kMostPeriods = 10, kPeriodSeconds = 70;  // Conditions change once a minute.
     network.note("the faults stop");
     resting_ = true;
     if (rare_) rare_->restore_definitions();
     network.rates = {};
-    network.intercept = nullptr;
+    end_denial();
     network.denies_releases = false;
     server.erase("poddisruptionbudgets", "idle");
     for (const std::string& node : nodes_) {
@@ -530,6 +549,7 @@ class History : public Cluster {
         server.patch("nodes", node, {{"spec", {{"unschedulable", nullptr}}}});
     }
     run(45);  // Late requests arrive, and pauses end.
+    run_short_pod();
     for (int period = 0; period < kMostPeriods; ++period) {
       while (workloads.is_any_backing_off()) run(kPeriodSeconds);
       const std::int64_t before = network.activity();

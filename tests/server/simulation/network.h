@@ -74,6 +74,7 @@ struct Network {
   bool serves_replica = false;      // A request of a replica is taking effect.
   bool serves_deletion = false;     // That request is a DELETE.
   bool denies_releases = false;     // An admission policy denies changes to pods.
+  bool denies_gangs = false;        // The `intercept` forbids writes of Gangs.
   bool refusals_are_faults = true;  // They extend the lag.
   bool sends_bookmarks = true;
   std::int64_t standby_lag = 0;  // A standby hears of pods this much later.

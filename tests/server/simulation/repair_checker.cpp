@@ -155,7 +155,13 @@ void RepairChecker::check_admission(const Json& admitted, const std::string& nod
 }
 
 void RepairChecker::check_move(const Json& repaired, const std::string& node, const Json& damaged) {
-  if (!could_use(damaged, server_.get("nodes", node), repaired)) return network_.pass(kUseless);
+  const std::set<std::string> pods = workloads_.pods_of(app_of_gang(repaired));
+  const bool returns_to_its_pod = std::any_of(pods.begin(), pods.end(), [&](const auto& name) {
+    const Json& pod = server_.get("pods", name);
+    return is_running(pod) && node_of(pod) == node && gpus_of(pod) > 0;
+  });
+  if (returns_to_its_pod || !could_use(damaged, server_.get("nodes", node), repaired))
+    return network_.pass(kUseless);
   if (priority_of(repaired) >= priority_of(damaged)) return network_.pass(kHigherPriority);
   if (open_slots_of(damaged) > 1) return network_.pass(kStaysDamaged);
   check_passed_over(node, damaged,

@@ -100,7 +100,7 @@ void RestartChecker::note_admitted(const Json& job, const Json& gang, Run& run) 
     if (!node_of(pod).empty() && text(pod, {"spec", "nodeName"}).empty())
       run.had_unbound = loop_.now();
   }
-  if (run.was_whole && is_empty && !awaits_victims(gang))
+  if (run.was_whole && is_empty && !awaits_victims(gang) && !hosts_in(admission_of(gang)).empty())
     (may_back_off ? run.paused_time : run.empty_time) += kSecond;
   if (run.empty_time > kMaxWait + 15 * kSecond ||
       run.paused_time > kTimeForBackoffs + kLongestBackoff + kMaxWait)
@@ -206,14 +206,17 @@ std::optional<std::int64_t> RestartChecker::time_to_return(const Json& job, cons
     std::int64_t nodes = 0;
     std::set<std::string> victims;
   };
-  std::map<std::string, Rack> racks;
+  std::map<std::pair<std::string, Right>, Rack> racks;
   for (const auto& [name, node] : server_.all("nodes")) {
     const bool is_sound = is_healthy(node) && past_.may_use(pod, node) &&
                           !workloads_.nodes().is_dead(name) && past_.node(name).guarded == kNever &&
                           !workloads_.nodes().was_unbindable(name);
-    if (auto victims = is_sound ? victims_on(name, job) : std::nullopt) {
-      ++racks[rack_of(node)].nodes;
-      racks[rack_of(node)].victims.merge(*victims);
+    for (const Right right : {Right::kPolicy, Right::kDisplacement}) {
+      auto victims = is_sound ? victims_on(name, job, right) : std::nullopt;
+      if (!victims) continue;
+      Rack& rack = racks[{rack_of(node), right}];
+      ++rack.nodes;
+      rack.victims.merge(*victims);
     }
   }
   std::optional<std::int64_t> time;
@@ -243,13 +246,13 @@ std::optional<std::int64_t> RestartChecker::time_to_return(const Json& job, cons
 
 /// Returns the Gangs that must leave the node, or nothing if the Job cannot have it.
 std::optional<std::set<std::string>> RestartChecker::victims_on(const std::string& node,
-                                                                const Json& job) {
+                                                                const Json& job, Right right) {
   std::set<std::string> victims, apps;
   for (const auto& [name, gang] : server_.all("gangs")) {
     if (owner_of(gang) == name_of(job)) continue;
     if (has_node(promise_of(gang), node)) return std::nullopt;
     if (!has_node(admission_of(gang), node)) continue;
-    if (!may_evict(job, gang)) return std::nullopt;
+    if (!may_evict(job, gang, right)) return std::nullopt;
     victims.insert(name);
     apps.insert(app_of_gang(gang));
   }
@@ -260,7 +263,7 @@ std::optional<std::set<std::string>> RestartChecker::victims_on(const std::strin
   return victims;
 }
 
-bool RestartChecker::may_evict(const Json& job, const Json& gang) {
+bool RestartChecker::may_evict(const Json& job, const Json& gang, Right right) {
   const bool is_protected = !server_.get("poddisruptionbudgets", app_of_gang(gang)).is_null() ||
                             server_.get("jobs", owner_of(gang)).is_null();
   if (is_protected) return false;
@@ -268,7 +271,7 @@ bool RestartChecker::may_evict(const Json& job, const Json& gang) {
   const bool displaces = recovering_.contains(name_of(job)) &&
                          victim.most_gpus < past_.protected_gpus() &&
                          priority_of(gang) <= *own.priorities.begin();
-  if (displaces) return true;
+  if (right == Right::kDisplacement) return displaces;
   const std::string& queue = text(admission_of(gang), {"clusterQueue"});
   if (queue == queue_of(job))
     return priority_of(gang) < *past_.workload(name_of(job)).priorities.begin();

@@ -23,9 +23,7 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kTakenByWaiter{"stop", "a gang that already waited and may evict the preemptor takes the room",
                    1},
     kPodsUnknown{"stop", "the preemptor is suspended, and its pods differ from its template", 2.5},
-    kRoomNotHeld{"stop",
-                 "no room is held, by the profile or once Kueue has ended the victim's admission",
-                 3},
+    kRoomNotHeld{"stop", "no room is held, by the profile or in a delegated queue", 3},
     kScaledAway{"stop", "the owner has already scaled the pod away", 0.2},
     kLateWrite{"stop", "a delayed write has admitted or evicted a Workload, or released a pod",
                0.5};
@@ -34,6 +32,15 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
 std::string workload_of(const std::string& key) {
   const std::string rest = key.substr(key.find('-') + 1);
   return rest.substr(0, rest.find('-'));
+}
+
+/// Each pod of a Deployment is a gang. Returns the pod that an eviction's message names, if any.
+std::optional<std::string> single_pod_in(const std::string& message) {
+  constexpr std::string_view kPrefix = "ml/pod-";
+  const std::size_t key = message.find(kPrefix);
+  if (key == std::string::npos) return std::nullopt;
+  const std::size_t begin = key + kPrefix.size();
+  return message.substr(begin, message.find(' ', begin) - begin);
 }
 
 }  // namespace
@@ -200,8 +207,12 @@ bool StopChecker::may_preempt(const WorkloadPast& preemptor, const WorkloadPast&
   return false;
 }
 
+std::int64_t StopChecker::term() {
+  return number(server_.get("leases", "tessera"), {"spec", "leaseTransitions"});
+}
+
 StopChecker::Preemption StopChecker::preemption_of(const std::string& victim) {
-  return {victim, {}, loop_.now(), network_.lag.horizon(), past_.racks(victim)};
+  return {victim, {}, loop_.now(), network_.lag.horizon(), term(), past_.racks(victim)};
 }
 
 void StopChecker::check_preemption(const std::string& victim, const Statement& stated) {
@@ -219,8 +230,10 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
     if (may_preempt(past, past_.workload(victim), stated.horizon)) stop.preemptors.push_back(name);
     if (may_preempt(past, past_.workload(victim), kNever)) in_cohort.preemptors.push_back(name);
   }
-  if (stop.preemptors.empty() && !named.empty() && !in_cohort.preemptors.empty())
+  if (stop.preemptors.empty() && !named.empty() && !in_cohort.preemptors.empty()) {
+    if (may_borrow_unwritten(victim)) return network_.pass(kChargeUnseen);
     return loop_.after(Lag::kUsual, [=, this] { check_later_borrower(in_cohort, stated); });
+  }
   if (stop.preemptors.empty())
     return network_.report(3, victim + " is stopped, although nobody may preempt it: " + message);
   follow_up(stop, named.empty() ? Statement() : stated);
@@ -267,6 +280,22 @@ void StopChecker::follow_up(const Preemption& stop, const Statement& stated) {
   await_preemptor(stop);
 }
 
+/// The admission of a Workload is written only after Kueue's refusal, and a fault delays it too. It
+/// may be withdrawn before then.
+bool StopChecker::may_borrow_unwritten(const std::string& victim) {
+  const std::string& queue = text(server_.get("workloads", victim), {"spec", "queueName"});
+  std::int64_t gpus = 0;
+  for (const auto& [name, each] : server_.all("workloads")) {
+    const bool is_delayed =
+        field(each, {"status", "resourceRequests"}).is_null() || network_.lag.is_raised();
+    if (is_delayed && past_.workload(name).waited == kStill &&
+        text(each, {"spec", "queueName"}) == queue)
+      gpus += kGpusPerNode * number(each, {"spec", "podSets", "count"});
+  }
+  return gpus > 0 &&
+         past_.charged_gpus()[queue] + gpus > nominal_gpus(server_.get("clusterqueues", queue));
+}
+
 /// The leader counts the quota of a gang from its decision on, and writes the Gang a moment later.
 void StopChecker::check_later_borrower(const Preemption& stop, const Statement& stated) {
   if (!may_preempt(past_.workload(stop.preemptors[0]), past_.workload(stop.victim), stop.time))
@@ -280,10 +309,14 @@ void StopChecker::note_promise(const Json& gang) {
   for (const std::string& node : hosts_in(admission_of(gang))) admitted_[app][node] = loop_.now();
   if (!awaits_victims(gang)) return;
   for (const std::string& node : hosts_in(promise_of(gang))) promised_[app][node] = loop_.now();
-  for (const Json& key : field(gang, {"status", "requeueState", "promise", "waitsFor"}))
-    awaited_[app][key.get<std::string>()] = loop_.now();
+  for (const Json& key : field(gang, {"status", "requeueState", "promise", "waitsFor"})) {
+    for (const std::string& owner : {app, owner_of(gang)})
+      awaited_[owner][key.get<std::string>()] = loop_.now();
+  }
   const std::string& queue = text(promise_of(gang), {"clusterQueue"});
-  if (!past_.has_own_quota(queue, 0, past_.charged_gpus())) lacked_quota_[app] = loop_.now();
+  // The leader may still have counted pods that have ended.
+  const std::int64_t freed = past_.gpus_freed_since(queue, network_.lag.horizon());
+  if (!past_.has_own_quota(queue, freed, past_.charged_gpus())) lacked_quota_[app] = loop_.now();
 }
 
 void StopChecker::check_need(const std::string& victim, const std::string& preemptor,
@@ -297,7 +330,8 @@ void StopChecker::check_need(const std::string& victim, const std::string& preem
       std::any_of(stated.shed.begin(), stated.shed.end(), is_promised))
     return network_.pass(kNodeNeeded);
   if (lacked_quota_[preemptor] >= stated.horizon) return network_.pass(kQuotaNeeded);
-  const std::set<std::string> awaited = awaited_[preemptor].since(stated.began - Lag::kUsual);
+  const std::set<std::string> awaited =
+      awaited_[single_pod_in(stated.message).value_or(preemptor)].since(stated.began - Lag::kUsual);
   const auto is_victim = [&](const std::string& key) { return workload_of(key) == victim; };
   if (std::none_of(awaited.begin(), awaited.end(), is_victim)) return network_.pass(kPromiseUnseen);
   const bool is_quota_used_up = !past_.has_own_quota(*past_.workload(preemptor).queues.begin(),
@@ -317,15 +351,20 @@ void StopChecker::await_preemptor(Preemption stop) {
   const auto lingers = [&](const std::string& pod) {
     return is_terminating(server_.get("pods", pod));
   };
-  if (!victim.is_null() && !is_true(victim, "QuotaReserved") &&
-      std::any_of(pods.begin(), pods.end(), lingers))
-    stop.pods_outlast_admission = true;
+  // A Workload records no promise. Only its leader knows it, and only while it sees the pods end.
+  const bool may_miss_pods =
+      network_.lag.is_raised() && std::any_of(pods.begin(), pods.end(), lingers);
+  if (stop.is_held && !victim.is_null() && !is_true(victim, "QuotaReserved") &&
+      (may_miss_pods || term() != stop.term))
+    stop.is_forgotten = true;
   const bool may_be_unwritten = network_.lag.horizon() <= stop.time;
   stop.is_held = stop.is_held && (may_be_unwritten ||
                                   std::any_of(stop.preemptors.begin(), stop.preemptors.end(),
                                               std::bind_front(&StopChecker::has_room, this, stop)));
   const std::int64_t last_stop = std::max(stop.time, budget_ignored_at_[stop.preemptors[0]]);
-  if (network_.lag.horizon() < last_stop + kLongestStop)
+  const bool awaits_controller = stop.is_held && workloads_.is_pausing(stop.preemptors[0]);
+  if (awaits_controller) stop.resumed = loop_.now();
+  if (network_.lag.horizon() < std::max(last_stop, stop.resumed) + kLongestStop)
     return loop_.after(kSecond, [this, stop] { await_preemptor(stop); });
   for (const std::string& name : stop.preemptors) {
     const bool has_changed = stop.obstacle && stop.obstacle->reason == kPreemptorChanged.reason;
@@ -354,8 +393,8 @@ bool StopChecker::has_room(const Preemption& stop, const std::string& preemptor)
 std::optional<Verdict> StopChecker::obstacle_of(const Preemption& stop,
                                                 const std::string& preemptor) {
   const WorkloadPast& own = past_.workload(preemptor);
-  if (std::max(own.changed, own.inactive) >= stop.horizon || network_.denies_releases)
-    return kPreemptorChanged;
+  const bool is_denied = network_.denies_releases || network_.denies_gangs;
+  if (std::max(own.changed, own.inactive) >= stop.horizon || is_denied) return kPreemptorChanged;
   std::set<std::string> nodes = promised_[preemptor].since(stop.horizon);
   nodes.merge(admitted_[preemptor].since(stop.horizon));
   // Without a record of the promise, it is somewhere in the victim's racks.
@@ -363,8 +402,11 @@ std::optional<Verdict> StopChecker::obstacle_of(const Preemption& stop,
   for (const auto& [name, node] : past_.nodes()) {
     const bool is_promised = is_recorded ? nodes.contains(name) : stop.racks.contains(node.rack);
     if (!is_promised) continue;
-    if (std::min(node.changed, std::max(node.unhealthy, node.relabeled)) >= stop.horizon)
-      return kNodeChanged;
+    const bool has_failed =
+        std::min(node.changed, std::max(node.unhealthy, node.relabeled)) >= stop.horizon;
+    const bool has_died_unnoticed =
+        workloads_.nodes().is_dead(name) && is_usable(server_.get("nodes", name));
+    if (has_failed || has_died_unnoticed) return kNodeChanged;
     // Their number and the status of their budget decide which idle checks a preemptor can count
     // on.
     const std::int64_t guard_changed =
@@ -404,13 +446,15 @@ std::optional<Verdict> StopChecker::loss_of_room(const Preemption& stop,
     const bool may_reserve = other.waited == kStill && other.waited_since >= stop.horizon;
     const bool is_higher_workload = may_reserve && !server_.get("workloads", name).is_null() &&
                                     *other.priorities.rbegin() > *own.priorities.rbegin();
-    const bool may_pass =
-        stop.pods_outlast_admission && (may_reserve || other.started_pod >= stop.time);
+    const bool may_pass = stop.is_forgotten && (may_reserve || other.started_pod >= stop.time);
     if (!verdict && (is_higher_workload || may_pass)) verdict = kRoomNotHeld;
     if (other.started_pod < stop.time) continue;
     if (!holds_room_) return kRoomNotHeld;
-    const bool was_promoted = other.changed >= stop.time && other.priorities.size() > 1 &&
-                              *other.priorities.rbegin() > *own.priorities.rbegin();
+    // A victim whose queue label has changed returns to the new queue.
+    const bool has_new_rights = (other.changed >= stop.time && other.priorities.size() > 1) ||
+                                (name == stop.victim && other.queues.size() > 1);
+    const bool was_promoted =
+        has_new_rights && *other.priorities.rbegin() > *own.priorities.rbegin();
     const bool may_evict =
         may_preempt(other, own, kNever) || past_.may_displace(other, own, stop.horizon);
     if ((name == stop.victim && !was_promoted) || !may_evict) continue;

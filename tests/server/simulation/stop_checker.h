@@ -31,11 +31,12 @@ class StopChecker {
   struct Preemption {
     std::string victim;
     std::vector<std::string> preemptors;  // There are several if the record names none.
-    std::int64_t time = 0, horizon = 0;
+    std::int64_t time = 0, horizon = 0, term = 0;
     std::set<std::string> racks;           // The victim ran there.
-    bool pods_outlast_admission = false;   // The victim is a Workload of Kueue.
+    bool is_forgotten = false;             // A fault has cost a Workload of Kueue its promise.
     bool is_held = true;                   // The room may still be held for a preemptor.
     std::optional<Verdict> obstacle = {};  // It has come while the room was held.
+    std::int64_t resumed = kNever;  // The preemptor's controller has backed off until this time.
   };
 
   void follow(const std::string& resource, const Json& before, const Json& after);
@@ -45,10 +46,12 @@ class StopChecker {
   std::int64_t deadline_of(const std::string& name, const Statement& stated);
   void check_missing_pod(const std::string& name, const Statement& stated);
   bool spares_fit(const std::string& name, const Statement& stated);
+  std::int64_t term();
   Preemption preemption_of(const std::string& victim);
   void check_preemption(const std::string& victim, const Statement& stated);
   void check_displacement(const std::string& victim, const Statement& stated);
   void follow_up(const Preemption& stop, const Statement& stated);
+  bool may_borrow_unwritten(const std::string& victim);
   void check_later_borrower(const Preemption& stop, const Statement& stated);
   void note_promise(const Json& gang);
   void check_need(const std::string& victim, const std::string& preemptor, const Statement& stated);
@@ -70,7 +73,7 @@ class StopChecker {
   /// These say by workload when each node was last promised to it, and when it last lacked quota.
   std::map<std::string, LastTimes> promised_, admitted_;
   LastTimes lacked_quota_;
-  std::map<std::string, LastTimes> awaited_;  // by preemptor and the key of its victim
+  std::map<std::string, LastTimes> awaited_;  // by preemptor or its pod, and the victim's key
   /// With reclaimIgnoresBudgets, the last victim of a preemptor is deleted later than the others.
   LastTimes budget_ignored_at_;
 };
