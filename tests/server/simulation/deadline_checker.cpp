@@ -229,7 +229,7 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_request(const Json& g
   return {
       {"no autoscaler accepts its request",
        waits && field(request, {"status", "conditions"}).empty(), options_.settings.join_timeout,
-       name},
+       text(request, {"metadata", "uid"})},
       {"its request is provisioned, and it does not fit",
        waits && is_true(request, "Provisioned") && hosts.empty(), options_.settings.join_timeout,
        name},
