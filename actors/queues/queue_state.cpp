@@ -196,7 +196,11 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
     return;
   }
   if (outcome.stale) return;
+  // Another gang of the shape may have found victims in this plan, on hosts that are reserved for
+  // it.
+  const auto patience = row.shape->closed ? row.shape->hope.patience : nullptr;
   row.shape->hope = outcome.hope;
+  if (!outcome.hope.patience) row.shape->hope.patience = patience;
   close(*row.shape, outcome.evaluated);
 }
 

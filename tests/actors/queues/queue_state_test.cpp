@@ -300,6 +300,19 @@ TEST_P(Figures, AreThoseOfTheRows) {
 INSTANTIATE_TEST_SUITE_P(QueueState, Figures, testing::ValuesIn(kFigureCases),
                          [](const auto& c) { return c.param.name; });
 
+TEST(QueueStatePatience, EndsAlthoughALaterGangOfTheShapeHasFoundNoVictims) {
+  constexpr std::int64_t kLongest = 60;
+  const PlanQueue queue = queue_of(kBest);
+  QueueState state(queue, 0, Rounds::kSequential);
+  test::QueueScript reader;
+  state.step(reader.step("+a1 +a2"));
+  QueueStep refusals = reader.step("a1=no:q a2=no:q");
+  refusals.outcomes[0].hope.patience = std::make_shared<Patience>(
+      Patience{.victims = {{.gpus = 1}}, .restart_time = kLongest, .longest = kLongest});
+  refusals.now = 0;
+  EXPECT_EQ(state.step(refusals).next_deadline, kLongest);
+}
+
 TEST(QueueStateStanding, SaysWhoseRefusalSpeaksForAWaitingOne) {
   const PlanQueue queue = queue_of(kBest);
   QueueState state(queue, 0, Rounds::kSequential);
