@@ -88,18 +88,20 @@ class RepairTurns {
     }
     std::vector<const Replace*> repairs, admissions;
     for (const Replace& each : asked)
-      (has_not_begun(each.gang) ? admissions : repairs).push_back(&each);
+      (is_like_admission(each.gang) ? admissions : repairs).push_back(&each);
     serve(repairs);
     serve(admissions);
     return std::move(out_);
   }
 
  private:
-  /// Moving such a gang is like admitting it, so it takes no node that an open slot can hold.
-  bool has_not_begun(GangId gang) const {
+  /// Returns true for a gang that has not run, and for a PodGroup that would give its open slots up
+  /// and grow again. They take no node that a damaged gang can hold.
+  bool is_like_admission(GangId gang) const {
     const Admitted own = held(gang);
     const RepairTerms& terms = own.workload->status.repair;
-    return terms.stage == Stage::kUndamaged && terms.without_failure &&
+    return terms.stage == Stage::kUndamaged &&
+           (terms.without_failure || own.workload->is_made_of_pods()) &&
            context_.options->profile.open_slots != config::OpenSlots::kMove;
   }
 

@@ -142,6 +142,22 @@ TEST_F(Repair, AGangThatHasNotRunDoesNotMoveToAHeldNode) {
   expect_repaired("train", 4);
 }
 
+/// The PodGroup grows onto a node whose taint its pods do not tolerate, and opens those slots.
+TEST_F(Repair, AnOptionalReplicaDoesNotMoveToAHeldNode) {
+  add_rack("s", 2);
+  TreeService tree(loop, server, workloads);
+  tree.pod_spec.gpus = kGpusPerNode / 2;
+  tree.scale_to({"one", "two"});
+  serve();
+  add_job({"train", 4});
+  run(10);
+  controllers.set_taint_delay(20 * kSecond);
+  controllers.reboot("r-0", 5 * kSecond);
+  controllers.reboot("s-0", 23 * kSecond);
+  run(30);
+  expect_repaired("train", 4);
+}
+
 TEST_F(Repair, AnOpenSlotPreemptsAndItsGangWaitsForTheVictim) {
   occupy_spare({"hasty"});
   workloads.stop_controller("low");
