@@ -87,7 +87,8 @@ core::WorkloadCheck Provisioner::passed(const core::WorkloadState& gang,
 std::optional<Provisioner::Step> Provisioner::admitted(const core::WorkloadState& gang,
                                                        bool began) {
   if (is_ending_) end_attempt();
-  const bool is_alone = writer_.remove_others(attempt_.request);
+  writer_.remove_others(attempt_.request);
+  const bool is_alone = !writer_.has_others(attempt_.request);
   if (gang.may_start()) return with_nodes(gang, began);
   const core::PlanQueue* queue = shared_.mirror.queues().find(gang.cluster_queue);
   const std::vector<std::string> open =
@@ -316,8 +317,7 @@ bool Provisioner::end_attempt() {
   is_ending_ = !attempt_.request.empty() && !writer_.remove(attempt_);
   if (is_ending_) return false;
   attempt_ = {attempt_.number, attempt_.failures, attempt_.last_failure, attempt_.retry_at};
-  writer_.remove_others("");
-  return true;
+  return writer_.remove_others("");
 }
 
 void Provisioner::forget_failures() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/provisioning/request_writer.h"
 
+#include <algorithm>
+
 namespace tessera::kubernetes {
 namespace {
 
@@ -100,16 +102,24 @@ bool RequestWriter::remove(const ProvisioningAttempt& attempt) {
 
 /// Only such a request names its templates, so they go first.
 bool RequestWriter::remove_others(const std::string& kept) {
-  bool has_none = true;
+  bool are_gone = true;
   for (const auto& [name, request] : mirror_.provisioning()->requests_of(record_.name())) {
     if (name == kept || request.is_terminating) continue;
-    has_none = false;
     bool lacks_templates = true;
     for (const std::string& each : request.templates)
       lacks_templates = remove(pod_template_resource(), each, request.uid) && lacks_templates;
-    if (lacks_templates) remove(provisioning_request_resource(), name, request.uid);
+    const bool is_gone =
+        lacks_templates && remove(provisioning_request_resource(), name, request.uid);
+    are_gone = are_gone && is_gone;
   }
-  return has_none;
+  return are_gone;
+}
+
+bool RequestWriter::has_others(const std::string& kept) const {
+  const SeenRequests& all = mirror_.provisioning()->requests_of(record_.name());
+  return std::any_of(all.begin(), all.end(), [&](const auto& each) {
+    return each.first != kept && !each.second.is_terminating;
+  });
 }
 
 }  // namespace tessera::kubernetes

@@ -27,8 +27,10 @@ class RequestWriter {
   /// Returns true once the request of the attempt and its templates are gone, even if the watch has
   /// never shown them. A denied deletion counts too, so that the gang does not keep its quota.
   bool remove(const ProvisioningAttempt& attempt);
-  /// Deletes the Gang's requests other than `kept`. Returns true if there are none.
+  /// Deletes the Gang's requests other than `kept`. Returns true once each deletion has
+  /// succeeded or is denied.
   bool remove_others(const std::string& kept);
+  bool has_others(const std::string& kept) const;
 
   /// Returns the API server's message if it keeps denying a create, or else an empty text.
   std::string denial() const { return denials_ >= kMostDenials ? denial_ : ""; }

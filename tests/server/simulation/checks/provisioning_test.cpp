@@ -85,6 +85,20 @@ TEST_F(Provisioning, NoRequestIsCreatedWhileALateCopyOfAnOlderOneExists) {
   EXPECT_NE(name_of(only(kRequests)), name_of(first));
 }
 
+TEST_F(Provisioning, ALateRequestOfAFinishedGangIsDeleted) {
+  serve(options);
+  add_job({"train", 2});
+  run(60);
+  const Json late = only(kRequests);
+  workloads.finish_job("train");
+  run(30);
+  ASSERT_THAT(server.all(kRequests), IsEmpty());
+  network.lag.add_fault(0);
+  server.put(kRequests, late);
+  run(30);
+  EXPECT_THAT(server.all(kRequests), IsEmpty());
+}
+
 TEST_F(Provisioning, ItIsOffByDefault) {
   serve();
   add_job({"train", 2});
