@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/slots/gang_rules.h"
 
+#include <numeric>
 #include <set>
 
 #include "actors/capacity/cluster.h"
@@ -125,6 +126,11 @@ bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
   }
   if (!gang.is_tree()) return meets_minimum(gang, *view.facts, left);
   const std::vector<bool> met = met_groups(gang, *view.facts, left);
+  // Such a gang has no deadline, so it must be able to grow again in place of these slots.
+  const bool has_higher_minimum = !met[0] && view.workload->is_made_of_pods() && view.has_run &&
+                                  view.size > 0 &&
+                                  std::reduce(left.begin(), left.end()) >= view.size;
+  if (has_higher_minimum) return true;
   const std::vector<std::uint32_t> groups = groups_of_pod_sets(gang);
   for (std::size_t s = 0; s < slots.size(); ++s)
     dropped[s] = dropped[s] || !met[groups[slots[s].pod_set]];

@@ -19,7 +19,8 @@ bool has_broken_group(const solver::Gang& gang, const GangFacts& facts,
                       std::span<const std::int64_t> pods, std::span<const std::int64_t> slots);
 
 /// Extends the marked slots by the rest of their slices, and of the groups that fall below their
-/// minimum. Returns false if the gang cannot do without them.
+/// minimum. Returns false if the gang cannot do without them. A PodGroup whose minimum has risen
+/// needs only as many slots as it last ran with.
 bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
                             std::vector<bool>& dropped);
 

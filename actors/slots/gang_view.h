@@ -45,6 +45,7 @@ struct GangView {
   NodeOfHost node_of = {};
   /// Takes the room for the pod at that position, unless the answer is kNever.
   std::function<NodeSpace(std::size_t pod, Symbol host)> take_room = {};
+  std::int64_t size = 0;          // This is GangProgress::size.
   bool tolerated_cordons = true;  // This is the setting of the profile.
   bool takes_turns = true;        // A pod may use the slot of another rank.
   bool began = false;             // A pod has been released.

@@ -55,6 +55,7 @@ bool SlotTracker::review(const core::WorkloadState& gang, const core::Admission&
   view_.workload = gang.workload.get();
   view_.began = began;
   view_.has_run = progress.ran;
+  view_.size = progress.size;
   view_.restarts_slices = progress.ran &&
                           mirror_.profile().open_slots != config::OpenSlots::kMove &&
                           gang.facts.repair.stage != core::RepairTerms::Stage::kOverdue &&

@@ -178,6 +178,37 @@ TEST_F(ScalingTree, AReplicaPreemptsOnlyWhenAllItsPodsExist) {
   EXPECT_THAT(members("two"), SizeIs(3));
 }
 
+TEST_F(ScalingTree, AReplicaThatReturnsWithRunningPodsPreemptsNobody) {
+  tree.spec["priorityClassName"] = "high";
+  scale({"one"});
+  add_job({"low", 4});
+  tree.deletes_pods = false;
+  tree.scale_to({"two"});
+  for (const char* leaf : {"two-prefill", "two-decode"}) tree.set_pods(leaf, 0);
+  run(10);
+  ASSERT_THAT(running("low"), SizeIs(4));
+  scale({"one"});
+  EXPECT_EQ(slots(), 3U);
+  EXPECT_THAT(events("low"), Not(HasSubstr("Preempted")));
+}
+
+TEST_F(ScalingTree, AnAddedReplicaThatIsRequiredGrowsAgainInPlaceOfALostSlot) {
+  tree.spec = Json::object();
+  scale({"one"});
+  controllers.set_gpus("s-3", 0);
+  controllers.set_unbindable("s-2", true);
+  tree.scale_to({"one", "two"});
+  run(10);
+  ASSERT_THAT(members(), SizeIs(5));
+  controllers.drain("s-2");
+  run(120);
+  EXPECT_EQ(slots(), 5U);
+  EXPECT_THAT(conditions(), ElementsAre(HasSubstr("TopologyFit")));
+  controllers.set_gpus("s-3", kGpusPerNode);
+  run(10);
+  EXPECT_THAT(members(), SizeIs(6));
+}
+
 TEST_F(ScalingTree, ASurplusPodKeepsItsSlotForTheBindTimeoutAlsoAfterAFailover) {
   scale({"one"});
   tree.set_pods("one-decode", 3);
