@@ -8,8 +8,8 @@
 namespace tessera::kubernetes {
 
 bool ForeignPods::can_hold(const Pod& pod) {
-  const bool concerns_gangs =
-      pod.managed || pod.binds || pod.gated || !pod.gang.empty() || !pod.claim.empty();
+  const bool concerns_gangs = pod.managed || pod.binds || pod.gated || !pod.gang.empty() ||
+                              !pod.claim.empty() || !pod.workload.empty();
   const bool needs_more =
       pod.has_claims || !pod.in_use.empty() || !pod.repels.empty() || !pod.volume_claims.empty();
   return pod.bound && !pod.terminating && !concerns_gangs && !needs_more;

@@ -134,9 +134,17 @@ bool KueueWorkloads::is_awaited_victim(const Name& name) const {
   return holds_room_for_preemptors_ && known != nullptr && known->delegated && known->preempted;
 }
 
-void KueueWorkloads::finish_preemptions(const std::set<std::string>& with_pods) {
+void KueueWorkloads::finish_preemptions(const PodIndex& pods, std::int64_t now) {
+  // Kueue has seen the pods stop, so one that still seems to run means that the watch lags.
+  constexpr std::int64_t kLongestLag = 60 * kSecond;
   for (auto& [key, next] : std::exchange(postponed_, {})) {
-    if (with_pods.contains(key)) {
+    const bool may_lag = next && now < next->waits_since + kLongestLag;
+    const auto will_end = [may_lag](const auto& each) {
+      const Pod& pod = *each.second;
+      return pod.released() && (pod.terminating ? !pod.overdue : may_lag);
+    };
+    const Members& own = pods.of_workload(Name::of_key(key));
+    if (std::any_of(own.begin(), own.end(), will_end)) {
       postponed_[key] = std::move(next);
     } else if (next) {
       store(*std::move(next));

@@ -16,6 +16,7 @@
 
 #include "server/kubernetes/ports/resource.h"
 #include "server/kubernetes/reading/feed.h"
+#include "server/kubernetes/reading/pod_index.h"
 
 namespace tessera::kubernetes {
 
@@ -53,8 +54,8 @@ class KueueWorkloads {
   void configure(const core::Inventory& definitions, bool holds_room_for_preemptors);
   /// Kueue removes a victim's admission while its pods still terminate, and the preemptor would
   /// then lose its room. Such a change is therefore postponed until this call, and until the
-  /// Workload's Name::key() is not among `with_pods`.
-  void finish_preemptions(const std::set<std::string>& with_pods);
+  /// pods of the Workload are gone.
+  void finish_preemptions(const PodIndex& pods, std::int64_t now);
   /// A Gang books the nodes of the Workload's pods, so its copy must book only the quota.
   void leave_nodes_to_gang(const Name& name);
 

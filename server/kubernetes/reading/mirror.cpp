@@ -408,17 +408,14 @@ void Mirror::set_stand_in(const Name& record, bool exists) {
 }
 
 void Mirror::check_terminating() {
-  std::set<std::string> workloads_with_pods;
   for (const auto& [key, pod] : index_.terminating()) {
-    if (!pod->overdue && !pod->workload.empty())
-      workloads_with_pods.insert(Name{pod->name.namespace_name, pod->workload}.key());
     const bool is_unchanged = lateness(*pod) == std::pair(pod->overdue, pod->abandoned) &&
                               is_left_behind(*pod) == pod->is_left_behind;
     if (pod->stale || is_unchanged) continue;
     pod->stale = true;
     listener_.on_stale(pod_resource(), pod->name);
   }
-  workloads_.finish_preemptions(workloads_with_pods);
+  workloads_.finish_preemptions(index_, runtime_.now());
 }
 
 void Mirror::note_success(const Pod& pod, Value object) {

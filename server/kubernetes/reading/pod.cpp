@@ -187,7 +187,7 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name, Ku
       pod.gated || pod.binds || (pod.released() && metadata["annotations"][kGangAnnotation]);
   follow_predecessors(object, scheduler_name, kueue, pod);
   if (pod.managed) read_managed(object, pod);
-  if (!pod.managed && pod.terminating) pod.workload = kueue_workload_of(object);
+  if (!pod.managed && pod.bound) pod.workload = kueue_workload_of(object);
   pod.started = object["status"]["phase"].text() == "Running";
   pod.ready = ingest::condition_is_true(object["status"], "Ready");
   if ((pod.managed || pod.awaits_workload) && !pod.released()) read_unreleased(object, pod);

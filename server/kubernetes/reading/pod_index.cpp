@@ -30,6 +30,7 @@ void PodIndex::add(Pod& pod) {
   if (pod.ends_at != 0 && pod.released()) terminating_[pod.name.key()] = &pod;
   if (!pod.claim.empty()) note_claim(pod);
   if (pod.awaits_workload) awaiting_[key_beside(pod, pod.workload)][pod.name.name] = &pod;
+  if (!pod.workload.empty()) of_workload_[key_beside(pod, pod.workload)][pod.name.name] = &pod;
   if (!pod.gang.empty()) members_[pod.gang][pod.name.name] = &pod;
   if (!pod.record.empty()) released_[key_beside(pod, pod.record)].live[pod.name.name] = &pod;
 }
@@ -39,6 +40,8 @@ void PodIndex::remove(const Pod& pod) {
   if (pod.terminating) terminating_.erase(pod.name.key());
   if (!pod.claim.empty()) erase_member(claiming_, pod.claimant, pod.name.key());
   if (pod.awaits_workload) erase_member(awaiting_, key_beside(pod, pod.workload), pod.name.name);
+  if (!pod.workload.empty())
+    erase_member(of_workload_, key_beside(pod, pod.workload), pod.name.name);
   if (!pod.gang.empty()) erase_member(members_, pod.gang, pod.name.name);
   if (pod.record.empty()) return;
   const std::string record = key_beside(pod, pod.record);
@@ -70,6 +73,10 @@ const Members& PodIndex::members(const std::string& gang_uid) const {
 
 const Members& PodIndex::awaiting(const Name& workload) const {
   return entry_or_empty(awaiting_, workload.key());
+}
+
+const Members& PodIndex::of_workload(const Name& workload) const {
+  return entry_or_empty(of_workload_, workload.key());
 }
 
 const Released& PodIndex::released(const Name& record) const {

@@ -35,6 +35,7 @@ class PodIndex {
   // The keys of these pods are their names.
   const Members& members(const std::string& gang_uid) const;
   const Members& awaiting(const Name& workload) const;
+  const Members& of_workload(const Name& workload) const;
   const Released& released(const Name& record) const;
 
   // The keys of these pods are their Name::key().
@@ -48,7 +49,7 @@ class PodIndex {
  private:
   void erase_if_empty(const std::string& record);
 
-  std::unordered_map<std::string, Members> members_, awaiting_, claiming_;
+  std::unordered_map<std::string, Members> members_, awaiting_, of_workload_, claiming_;
   std::unordered_map<std::string, Released> released_;
   std::unordered_map<std::string, std::string> succeeded_;  // The values are keys of `released_`.
   Members waiting_, terminating_;

@@ -140,7 +140,8 @@ void Connection::open_watch(std::uint64_t id, const Request& request) {
   const auto next_delay = [this, stream, of_pods = request.resource == "pods"] {
     const bool stands_by = text(network_.server.get("leases", "tessera"),
                                 {"spec", "holderIdentity"}) != process_.identity();
-    const std::int64_t usual = of_pods && stands_by ? network_.standby_lag : 0;
+    const std::int64_t usual =
+        of_pods ? network_.pod_lag + (stands_by ? network_.standby_lag : 0) : 0;
     const std::int64_t lag =
         fails(network_.rates.lagging_watch, 15 * kSecond) ? loop_.between(0, 15 * kSecond) : usual;
     stream->last_delivery = std::max(stream->last_delivery, loop_.now() + latency() + lag);

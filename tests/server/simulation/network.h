@@ -77,6 +77,7 @@ struct Network {
   bool denies_gangs = false;        // The `intercept` forbids writes of Gangs.
   bool refusals_are_faults = true;  // They extend the lag.
   bool sends_bookmarks = true;
+  std::int64_t pod_lag = 0;      // Each replica hears of pods this much later.
   std::int64_t standby_lag = 0;  // A standby hears of pods this much later.
   std::int64_t page_time = 0;    // Each page of pods takes this long.
   bool silent_watches = false;   // They stay open, but deliver nothing.

@@ -347,15 +347,8 @@ void StopChecker::await_preemptor(Preemption stop) {
     if (stop.is_held && !stop.obstacle) stop.obstacle = obstacle_of(stop, name);
   }
   const Json& victim = server_.get("workloads", stop.victim);
-  const std::set<std::string> pods = workloads_.pods_of(stop.victim);
-  const auto lingers = [&](const std::string& pod) {
-    return is_terminating(server_.get("pods", pod));
-  };
-  // A Workload records no promise. Only its leader knows it, and only while it sees the pods end.
-  const bool may_miss_pods =
-      network_.lag.is_raised() && std::any_of(pods.begin(), pods.end(), lingers);
-  if (stop.is_held && !victim.is_null() && !is_true(victim, "QuotaReserved") &&
-      (may_miss_pods || term() != stop.term))
+  // A Workload records no promise, so only its leader knows it.
+  if (stop.is_held && !victim.is_null() && !is_true(victim, "QuotaReserved") && term() != stop.term)
     stop.is_forgotten = true;
   const bool may_be_unwritten = network_.lag.horizon() <= stop.time;
   stop.is_held = stop.is_held && (may_be_unwritten ||

@@ -90,6 +90,20 @@ TEST_F(Delegation, APreemptorKeepsItsRoomWhileThePodsOfItsVictimTerminate) {
   EXPECT_THAT(running("urgent"), SizeIs(4));
 }
 
+TEST_F(Delegation, APreemptorKeepsItsRoomWhileTheWatchOfPodsLags) {
+  serve();
+  kueue.submit(plain("victim", 2), 1);
+  run(5);
+  network.pod_lag = 8 * kSecond;
+  kueue.submit(plain("urgent", 4), 2);
+  run(2);
+  kueue.submit(plain("small", 1), 1);
+  run(4);
+  EXPECT_FALSE(holds("victim") || holds("small") || holds("urgent"));
+  run(20);
+  EXPECT_THAT(running("urgent"), SizeIs(4));
+}
+
 TEST_F(Delegation, AWorkloadOfAnotherQueueHoldsItsNodesAndIsNeverWritten) {
   add_queue("theirs", 16, true);
   add_queue("a", 16, true);
