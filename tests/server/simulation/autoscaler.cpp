@@ -91,7 +91,11 @@ void Autoscaler::check_creation(const Json& request) {
   if (gang.is_null()) return;  // The garbage collector deletes it.
   // A gang that has run orders no more nodes, and gives back the quota of its finished pods.
   const bool has_run = field(gang, {"status", "requeueState", "progress", "ran"}) == true;
-  if (admission_of(gang).is_null() || request_of(gang) != name_of(request) || has_run) {
+  // The leader may already have passed on the quota of a victim whose request it did not find.
+  const bool may_follow_deletion =
+      text(gang, {"status", "phase"}) == "Evicting" && cluster_.network.lag.is_raised();
+  if (admission_of(gang).is_null() || request_of(gang) != name_of(request) || has_run ||
+      may_follow_deletion) {
     late_.insert(name_of(request));
     if (cluster_.network.lag.is_raised()) return cluster_.network.pass(kArrivedLate);
     return cluster_.checker.report(2, what + " has no reserved quota");

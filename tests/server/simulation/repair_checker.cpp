@@ -102,6 +102,22 @@ std::set<std::string> RepairChecker::required_racks(const Json& damaged, const J
   return racks;
 }
 
+/// Includes the pods that a Job has yet to create.
+std::vector<Json> RepairChecker::pods_of_open_slots(const Json& gang) {
+  std::vector<Json> pods;
+  if (const Json& job = server_.get("jobs", owner_of(gang)); !job.is_null()) {
+    for (const RecordedSlot& slot : slots_of(admission_of(gang))) {
+      if (slot.open) pods.push_back(workloads_.next_pod(job, slot.rank));
+    }
+    return pods;
+  }
+  for (const std::string& name : workloads_.pods_of(app_of_gang(gang))) {
+    if (const Json& pod = server_.get("pods", name); awaits_open_slot(gang, pod))
+      pods.push_back(pod);
+  }
+  return pods;
+}
+
 /// Counts the open slots that may need a node of that rack and hold none. A held node that another
 /// gang takes does not count as held.
 std::int64_t RepairChecker::unserved_slots(const Json& gang, const std::string& rack,
@@ -110,9 +126,7 @@ std::int64_t RepairChecker::unserved_slots(const Json& gang, const std::string& 
   for (const std::string& node : hosts_in(promise_of(gang))) {
     if (node != taken) ++(rack_of(server_.get("nodes", node)) == rack ? held_here : held_elsewhere);
   }
-  for (const std::string& name : workloads_.pods_of(app_of_gang(gang))) {
-    const Json& pod = server_.get("pods", name);
-    if (!awaits_open_slot(gang, pod)) continue;
+  for (const Json& pod : pods_of_open_slots(gang)) {
     const std::set<std::string> racks = required_racks(gang, pod);
     if (!racks.empty() && !racks.contains(rack)) ++pods_elsewhere;
   }

@@ -440,7 +440,12 @@ std::optional<Verdict> StopChecker::loss_of_room(const Preemption& stop,
     const bool is_higher_workload = may_reserve && !server_.get("workloads", name).is_null() &&
                                     *other.priorities.rbegin() > *own.priorities.rbegin();
     const bool may_pass = stop.is_forgotten && (may_reserve || other.started_pod >= stop.time);
-    if (!verdict && (is_higher_workload || may_pass)) verdict = kRoomNotHeld;
+    // In each of Kueue's rounds, the blocked head of another queue keeps its nodes from later
+    // heads.
+    const bool is_earlier_head = !holds_room_ && other.waited == kStill &&
+                                 other.queues != own.queues &&
+                                 *other.priorities.rbegin() >= *own.priorities.rbegin();
+    if (!verdict && (is_higher_workload || may_pass || is_earlier_head)) verdict = kRoomNotHeld;
     if (other.started_pod < stop.time) continue;
     if (!holds_room_) return kRoomNotHeld;
     // A victim whose queue label has changed returns to the new queue.
