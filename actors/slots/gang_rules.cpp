@@ -86,6 +86,18 @@ bool lacks_open_slots(const GangView& view, std::span<const Slot> slots) {
   return !meets_minimum(view.workload->gang, *view.facts, sound);
 }
 
+/// Returns true if all the other slots of a PodGroup run, and are as many as it last ran with. Such
+/// a gang has no deadline, so it must be able to grow again in place of its open slots.
+bool has_only_a_higher_minimum(const GangView& view, std::int64_t other_slots) {
+  const auto is_released = [](const ObservedPod& pod) {
+    return pod.state == ObservedPod::State::kReleased;
+  };
+  const std::int64_t running = std::reduce(view.left_out.begin(), view.left_out.end()) +
+                               std::count_if(view.pods.begin(), view.pods.end(), is_released);
+  return view.workload->is_made_of_pods() && view.has_run && view.size > 0 &&
+         other_slots >= view.size && running >= other_slots;
+}
+
 }  // namespace
 
 bool meets_minimum(const solver::Gang& gang, const GangFacts& facts,
@@ -126,11 +138,8 @@ bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
   }
   if (!gang.is_tree()) return meets_minimum(gang, *view.facts, left);
   const std::vector<bool> met = met_groups(gang, *view.facts, left);
-  // Such a gang has no deadline, so it must be able to grow again in place of these slots.
-  const bool has_higher_minimum = !met[0] && view.workload->is_made_of_pods() && view.has_run &&
-                                  view.size > 0 &&
-                                  std::reduce(left.begin(), left.end()) >= view.size;
-  if (has_higher_minimum) return true;
+  if (!met[0] && has_only_a_higher_minimum(view, std::reduce(left.begin(), left.end())))
+    return true;
   const std::vector<std::uint32_t> groups = groups_of_pod_sets(gang);
   for (std::size_t s = 0; s < slots.size(); ++s)
     dropped[s] = dropped[s] || !met[groups[slots[s].pod_set]];
