@@ -178,6 +178,8 @@ void ClusterPast::note_kueue_workload(const Json& before, const Json& after) {
   if (after.is_null()) return;
   past.priorities.insert(number(after, {"spec", "priority"}));
   past.queues.insert(text(after, {"spec", "queueName"}));
+  past.most_gpus = number(after, {"spec", "podSets", "count"}) *
+                   gpus_of(field(after, {"spec", "podSets", "template"}));
 }
 
 void ClusterPast::note_workload(const std::string& name) {

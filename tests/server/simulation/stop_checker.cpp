@@ -390,10 +390,14 @@ std::optional<Verdict> StopChecker::obstacle_of(const Preemption& stop,
   if (std::max(own.changed, own.inactive) >= stop.horizon || is_denied) return kPreemptorChanged;
   std::set<std::string> nodes = promised_[preemptor].since(stop.horizon);
   nodes.merge(admitted_[preemptor].since(stop.horizon));
-  // Without a record of the promise, it is somewhere in the victim's racks.
+  // Without a record of the promise, it is somewhere in the victim's racks, unless the victim
+  // may have been stopped for its quota.
   const bool is_recorded = !nodes.empty();
+  const bool may_be_anywhere =
+      !server_.get("workloads", preemptor).is_null() && lacked_quota_[preemptor] >= stop.time;
   for (const auto& [name, node] : past_.nodes()) {
-    const bool is_promised = is_recorded ? nodes.contains(name) : stop.racks.contains(node.rack);
+    const bool is_promised =
+        is_recorded ? nodes.contains(name) : may_be_anywhere || stop.racks.contains(node.rack);
     if (!is_promised) continue;
     const bool has_failed =
         std::min(node.changed, std::max(node.unhealthy, node.relabeled)) >= stop.horizon;
