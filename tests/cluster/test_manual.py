@@ -251,7 +251,8 @@ class Live(ManualCase, ClusterCase):
         job = manifests.job(self.namespace, "trial", 3, "gate")
         (self.folder / "job.yaml").write_text(json.dumps(job))
         self.assertIn(self.rack, self.manual("tessera schedule --live -f job.yaml"))
-        self.assertIn("Never", self.manual("tessera schedule --live -f examples", code=6))
+        too_large = "tessera schedule --live -f examples/gb200/jobs/pretrain.yaml"
+        self.assertIn("Never", self.shell.run(too_large, 6))
         self.assertEqual(self.api.items(self.path("batch/v1", "Job")), [])
 
     def test_the_definitions_are_installed(self):
