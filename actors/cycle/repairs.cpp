@@ -6,6 +6,17 @@
 #include "actors/queues/window.h"
 
 namespace tessera::core {
+namespace {
+
+std::vector<std::string> causes_of(const Replacement& failure) {
+  std::vector<std::string> causes;
+  if (!failure.rejection || !failure.rejection->refusal) return causes;
+  for (const solver::CauseCount& each : failure.rejection->refusal->causes)
+    causes.push_back(each.detail);
+  return causes;
+}
+
+}  // namespace
 
 void Repairs::ask(Replace asked, std::int64_t since) {
   Open& open = open_[asked.gang];
@@ -59,7 +70,11 @@ bool Repairs::note(const Replacement& result, std::int64_t now) {
   Open& open = open_.at(result.gang);
   if (open.hosts.empty() && now != INT64_MIN)
     open.not_before = now + std::min(kLongestPause, kFirstPause << open.failures);
-  const bool first = open.failures == 0 || open.will_preempt != result.will_preempt;
+  // A second pass often fails first without nodes, and then because of those that have joined.
+  std::vector<std::string> causes = open.hosts.empty() ? causes_of(result) : open.causes;
+  const bool first =
+      open.failures == 0 || open.will_preempt != result.will_preempt || open.causes != causes;
+  open.causes = std::move(causes);
   open.will_preempt = result.will_preempt;
   open.retry_at = result.retry_at;
   open.failures = std::min(open.failures + 1, kMostDoublings);

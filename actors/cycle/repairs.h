@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
 #include <vector>
 
 #include "actors/gangs/gang_table.h"
@@ -44,6 +45,7 @@ class Repairs {
     std::optional<RepairTerms> terms = {};  // Replace describes these.
     bool due = true, will_preempt = false;
     int failures = 0;
+    std::vector<std::string> causes = {};  // These closed nodes to its last second pass.
     std::int64_t not_before = INT64_MIN, since = INT64_MIN, retry_at = INT64_MAX;
   };
   std::int64_t limit_of(const Open& open) const;

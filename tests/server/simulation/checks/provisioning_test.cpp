@@ -143,6 +143,21 @@ TEST_F(Provisioning, AGangThatIsResizedWhileItWaitsMakesAnotherRequest) {
   EXPECT_EQ(gang_status("train")["provisioning"].value("failures", 0), 0);
 }
 
+TEST_F(Provisioning, TheGangNamesTheTaintOfNodesThatJoinLate) {
+  respond_with(Response::kNoNodes);
+  serve(options);
+  add_job({"train", 2});
+  run(20);
+  ASSERT_THAT(says("train"), HasSubstr("the gang does not fit"));
+  for (const char* name : {"new-0", "new-1"}) {
+    Json joined = node_manifest(name, "new");
+    joined["spec"]["taints"][0] = {{"key", "example.com/queued"}, {"effect", "NoSchedule"}};
+    server.put("nodes", joined);
+  }
+  run(40);
+  EXPECT_THAT(says("train"), HasSubstr("example.com/queued"));
+}
+
 struct FailedProvisioning : Provisioning,
                             testing::WithParamInterface<std::pair<Response, const char*>> {};
 INSTANTIATE_TEST_SUITE_P(Each, FailedProvisioning,
