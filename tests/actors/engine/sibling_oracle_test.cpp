@@ -317,7 +317,7 @@ TEST(SiblingOracle, EachRequiredRuleHoldsAndNoReplicaWaitsInVain) {
       EXPECT_EQ(World(seed, profile, false, seen).play(), "") << profile << ", seed " << seed;
   }
   for (const char* event : {"admission", "preemption", "reservation", "repair", "failover", "wait"})
-    EXPECT_GT(seen[event], 20) << event;
+    EXPECT_GT(seen[event], test::soaked(20, 1)) << event;
 }
 
 TEST(SiblingOracle, FindsAnEngineThatIgnoresTheRules) {
