@@ -32,6 +32,7 @@ void SlotCredit::add(const Cluster& cluster, const Workload& workload, const Adm
       const auto left = left_by_node.find(pod->node.view());
       if (left == left_by_node.end() || by_stray_.contains(pod) != is_stray) continue;
       if (is_stray) by_stray_[pod] = left->second;
+      if (pod->terminating && !pod->charge) continue;  // It was left behind, and uses no quota.
       // A pod that another scheduler has started does not say how much quota it uses.
       left->second = pod->charge ? excess_over(left->second, pod->charge->quota) : Amounts();
     }

@@ -85,6 +85,21 @@ TEST_F(Victims, APodThatEndsOnADrainedNodeDoesNotMakeItsQueueBorrow) {
   EXPECT_THAT(running("db"), SizeIs(3));
 }
 
+TEST_F(Victims, TwoPodsThatEndOnOneDrainedNodeDoNotMakeTheirQueueBorrow) {
+  add_queue("a", 16, true);
+  add_queue("b", 16, true);
+  add_stateful_set({.name = "db", .pods = 2, .gpus = 2, .priority_class = "high"});
+  add_job({"low", 3});
+  serve();
+  run(10);
+  add_job({.name = "other", .queue = "b"});
+  for (const char* each : {"db-0", "db-1"}) controllers.delay_next_step(each, 20 * kSecond);
+  server.patch("nodes", node("db-0"), {{"spec", {{"unschedulable", true}}}});
+  server.delete_pod("db-0");
+  run(10);
+  EXPECT_THAT(events("low"), Not(HasSubstr("InCohortReclamation")));
+}
+
 TEST_F(Victims, RefusalsOfLongAgoDoNotLengthenABackoff) {
   add_stateful_set({.name = "db", .pods = 4});
   ReplicaOptions options;
