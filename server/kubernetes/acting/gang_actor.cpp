@@ -295,6 +295,7 @@ bool GangActor::awaits_nodes() {
 }
 
 void GangActor::run() {
+  why_evicted_.clear();  // The scheduler ignores an order for an admission that has changed.
   if (provisioner_ && awaits_nodes()) return;
   if (!gang_->moves.empty() &&
       std::exchange(announced_moves_, gang_->admissions) != gang_->admissions &&
@@ -418,6 +419,7 @@ void GangActor::evict() {
     return each.second->runs() && each.second->ready;
   }));
   GangStatus status = start_.status;
+  if (reason == core::EvictionReason::kPreempted) why_evicted_.clear();
   if (reason == core::EvictionReason::kPodsReadyTimeout && why_evicted_.empty())
     why_evicted_ =
         eviction_meaning(*gang_, reason) + (status.message.empty() ? "" : "; " + status.message);
