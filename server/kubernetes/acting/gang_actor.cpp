@@ -226,7 +226,9 @@ void GangActor::wait() {
         return each.second->runs() && shared_.mirror.nodes().find(each.second->node) == nullptr;
       }))
     shared_.blocked.emplace(record_.name().key(), this);
-  if (ordering_ || !calls_->is_past(changed_at_ + kSettleTime)) return;
+  // Its victims are about to stop, and a new leader holds their room only for a recorded promise.
+  const bool awaits_victims = gang_->promise && !gang_->promise->waits_for.empty();
+  if (ordering_ || (!awaits_victims && !calls_->is_past(changed_at_ + kSettleTime))) return;
   announced_ = false;
   // The gate keeps these pods from starting.
   const Job* job = suspendable_job(shared_.mirror, *gang_->workload);
@@ -241,7 +243,7 @@ void GangActor::wait() {
   if (stuck != members().end()) status->add_to_message("; " + overdue_text(*stuck->second));
   status->add_to_message(recovery_clause(*gang_, shared_.profile.protected_gpus));
   if (provisioner_) provisioner_->explain(*gang_, *status);
-  record(*status, Lane::kBackground);
+  record(*status, awaits_victims ? Lane::kUrgent : Lane::kBackground);
   tell(*status);
   notices_.write_conditions(members(), *calls_,
                             provisioner_ && provisioner_->may_order_nodes(*gang_));

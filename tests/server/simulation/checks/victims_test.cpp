@@ -553,6 +553,19 @@ TEST_F(Victims, APromiseEndsWhenOneOfSeveralVictimsCannotStop) {
   EXPECT_THAT(running("low"), SizeIs(2));
 }
 
+TEST_F(Victims, APromiseIsRecordedBeforeAFailoverCanLoseIt) {
+  add_stateful_set({"low", 4});
+  Replica& leader = serve();
+  run(10);
+  server.observe([&](const std::string& resource, const Json& before, const Json& after) {
+    if (resource == "pods" && is_running(before) && !is_running(after)) leader.kill();
+  });
+  add_job(urgent(4, Way::kSuspend));
+  run(2);
+  ASSERT_FALSE(leader.process().alive());
+  EXPECT_THAT(says("urgent"), StartsWith("Waiting Preempting"));
+}
+
 TEST_F(Victims, AJobThatIsScaledDownWhileItShedsPodsDoesNotPreemptForItsOldSize) {
   Json middle = named("middle");
   middle["value"] = 10;
