@@ -40,6 +40,12 @@ bool shares_a_domain(const solver::Gang& gang) {
   return std::any_of(rules.begin(), rules.end(), [](const auto& each) { return !each.empty(); });
 }
 
+/// Returns true if the gang cannot be admitted without a slot.
+bool needs_a_slot(solver::Gang gang, const core::GangFacts& facts) {
+  core::leave_out_finished(facts, nullptr, gang);
+  return !core::meets_minimum(gang, {}, std::vector<std::int64_t>(gang.pod_sets.size()));
+}
+
 std::uint64_t hash_of(const Members& pods) {
   std::uint64_t sum = 0;
   for (const auto& [name, pod] : pods) sum += core::text_hash(pod->uid);
@@ -235,9 +241,8 @@ Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::str
       .has_other_scheduler = !gang.managed && census_.waiting == 0,
       .is_denied = !denial.empty() && !census_.any_runs(),
       // Growth never reserves nodes, so a gang that holds nothing is queued again.
-      .was_scaled_from_zero =
-          holds_nothing && census_.waiting > 0 &&
-          !core::meets_minimum(gang.workload->gang, slots_.facts(), slots_.result().sound)};
+      .was_scaled_from_zero = holds_nothing && census_.waiting > 0 &&
+                              needs_a_slot(gang.workload->gang, slots_.facts())};
   const core::NextStep next = core::withdrawal_step(condition);
   if (!next.end) return {};
   if (condition.is_denied) false_starts_ = std::max(false_starts_, kFreeStarts);

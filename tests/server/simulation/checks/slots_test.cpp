@@ -511,6 +511,18 @@ TEST_F(Slots, AJobThatWasScaledToZeroReturnsToOneRackAndUsesQuota) {
   EXPECT_THAT(says("other"), StartsWith("Waiting Quota"));
 }
 
+TEST_F(Slots, AnElasticJobThatHasLostItsLastSlotIsQueuedAgain) {
+  serve();
+  add_job({.name = "sweep", .pods = 2, .minimum = 1});
+  run(10);
+  workloads.finish_pod(pod("sweep", 0));
+  add_job({"other", 3});
+  run(10);
+  controllers.drain(node(pod("sweep", 1)));
+  run(60);
+  EXPECT_THAT(says("sweep"), StartsWith("Waiting"));
+}
+
 TEST_F(Slots, AWaitingJobThatIsScaledBelowItsFinishedPodsStillStarts) {
   serve();
   add_job({.name = "train", .pods = 3, .more_completions = 1});
