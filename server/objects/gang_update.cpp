@@ -215,11 +215,17 @@ void end_repair_of_changed_job(core::WorkloadState& gang, const core::Workload* 
     end_repair(gang);
 }
 
-/// The connector has counted the finished pods for the old size, so the gang might preempt for pods
-/// that will never exist. The connector's next report ends the hold.
-void hold_until_recounted(core::WorkloadState& gang) {
-  if (!gang.managed || ingest::control_of(*gang.workload).completions == nullptr) return;
-  if (gang.facts.held_by.empty()) gang.facts.held_by = "its finished pods are being counted";
+/// The connector has counted the pods for the old size, so the gang might preempt for pods that
+/// have finished, or for those of a returning subgroup that still run. The connector's next report
+/// ends the hold.
+void hold_until_recounted(core::WorkloadState& gang, const core::Workload& old) {
+  const bool has_new_subgroup =
+      gang.admission && gang.workload->is_made_of_pods() && !has_same_pod_sets(old, *gang.workload);
+  const bool has_completions = ingest::control_of(*gang.workload).completions != nullptr;
+  if (!gang.managed || !(has_completions || has_new_subgroup)) return;
+  if (gang.facts.held_by.empty())
+    gang.facts.held_by =
+        has_completions ? "its finished pods are being counted" : "its pods are being counted";
   outdate_orders(gang);  // A report for the old size no longer applies.
 }
 
@@ -288,7 +294,7 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   if (gang.promise && gang.promise->grows && old->total_pods() != gang.workload->total_pods())
     set_promise(gang, nullptr);
   if (has_slots && old && old->total_pods() < gang.workload->total_pods())
-    hold_until_recounted(gang);
+    hold_until_recounted(gang, *old);
   if (!has_slots || !gang.admission) return true;
   if (!has_same_pod_sets(*old, *gang.workload)) rename_pod_sets(gang, *old);
   settle_slots(gang);

@@ -331,8 +331,7 @@ core::GangFacts Supervisor::admitted_facts(const core::WorkloadState& gang,
   facts.repair = repair_terms(slots_, census_, condition, run_.progress, shared_.profile,
                               shared_.runtime.wall_time());
   if (calls_.now() < preempts_from_ || !writer_.denial().empty()) forbid_preemption(facts);
-  // If a removed subgroup returns, its running pods must get their slots back before it grows.
-  facts.awaits_pods = (gang.facts.awaits_pods || census_.has_former_members) && run_.began &&
+  facts.awaits_pods = gang.facts.awaits_pods && run_.began &&
                       std::count(steps.begin(), steps.end(), core::PodStep::kAwaitSlot) == 0;
   return facts;
 }

@@ -192,6 +192,22 @@ TEST_F(ScalingTree, AReplicaThatReturnsWithRunningPodsPreemptsNobody) {
   EXPECT_THAT(events("low"), Not(HasSubstr("Preempted")));
 }
 
+TEST_F(ScalingTree, AReplicaThatReturnsAtOncePreemptsNobody) {
+  tree.spec["priorityClassName"] = "high";
+  scale({"one"});
+  add_job({"low", 4});
+  run(10);
+  tree.deletes_pods = false;
+  for (std::int64_t absence = 5; absence < 100; absence += 5) {
+    tree.scale_to({"two"});
+    for (const char* leaf : {"two-prefill", "two-decode"}) tree.set_pods(leaf, 0);
+    loop.run_for(absence * kMillisecond);
+    scale({"one"});
+  }
+  EXPECT_EQ(slots(), 3U);
+  EXPECT_THAT(events("low"), Not(HasSubstr("Preempted")));
+}
+
 TEST_F(ScalingTree, AnAddedReplicaThatIsRequiredGrowsAgainInPlaceOfALostSlot) {
   tree.spec = Json::object();
   scale({"one"});
