@@ -176,6 +176,7 @@ void WorkloadWriter::clear_nodes(const SlotTracker& slots) {
                              uid = pod->uid](const Answer& answer) {
         if ((is_denial(answer) || answer.violates_budget) && outcome_.clearings.contains(own))
           outcome_.clearings.at(own).refusal = answer.message;
+        if (answer.violates_budget) shared_.mirror.yielding().note_refused_eviction(name);
         if (answer.ok())
           shared_.announce({name.namespace_name,
                             {"v1", "Pod", name.name, uid},

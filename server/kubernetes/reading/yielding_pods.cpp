@@ -61,10 +61,15 @@ void YieldingPods::erase(const Name& name) {
   if (of_node->second.empty()) keys_by_node_.erase(of_node);
   evicted_until_.erase(gone.key());
   note_change();
-  if (ports_.budgets.contains(name.namespace_name)) note_budgets(name.namespace_name);
+  if (ports_.budgets.contains(name.namespace_name)) mark_outdated(name.namespace_name);
 }
 
 void YieldingPods::note_budgets(const std::string& namespace_name) {
+  uncertain_until_.erase(namespace_name);
+  mark_outdated(namespace_name);
+}
+
+void YieldingPods::mark_outdated(const std::string& namespace_name) {
   if (candidates_.empty() && shares_.empty()) return;
   if (outdated_namespaces_.empty()) ports_.outdated();
   outdated_namespaces_.insert(namespace_name);
@@ -77,7 +82,13 @@ void YieldingPods::set_delegating(bool delegates) {
 }
 
 void YieldingPods::note_eviction(const Pod& pod) {
-  evicted_until_[pod.name.key()] = ports_.runtime.now() + 10 * kSecond;
+  const std::int64_t until = ports_.runtime.now() + 10 * kSecond;
+  evicted_until_[pod.name.key()] = until;
+  if (!budgets_of(pod).empty()) uncertain_until_[pod.name.namespace_name] = until;
+}
+
+void YieldingPods::note_refused_eviction(const Name& name) {
+  if (evicted_until_.erase(name.key()) > 0) decide(candidates_.at(name.key()));
 }
 
 void YieldingPods::protect(const std::string& node, std::int64_t duration) {
@@ -92,6 +103,10 @@ void YieldingPods::expire() {
   for (auto& [key, until] : std::exchange(evicted_until_, {})) {
     if (until > now) evicted_until_[key] = until;
     if (until <= now) decide(candidates_.at(key));
+  }
+  for (auto& [namespace_name, until] : std::exchange(uncertain_until_, {})) {
+    if (until > now) uncertain_until_[namespace_name] = until;
+    if (until <= now) mark_outdated(namespace_name);
   }
   for (auto& [node, own] : protections_) {
     if (own.has_ended || own.until > now) continue;
@@ -129,7 +144,7 @@ std::vector<const DisruptionBudget*> YieldingPods::budgets_of(const Pod& pod) co
 void YieldingPods::decide(Candidate& each) {
   set_yields(each, is_unprotected(each) && (each.yields || budgets_of(*each.pod).empty()));
   if (ports_.budgets.contains(each.pod->name.namespace_name))
-    note_budgets(each.pod->name.namespace_name);
+    mark_outdated(each.pod->name.namespace_name);
 }
 
 /// Pods that yield already keep their turn, because a gang may count on them. The others follow by
@@ -146,8 +161,9 @@ void YieldingPods::share_budgets(const std::string& namespace_name) {
     if (!is_unprotected(*each)) continue;
     const std::vector<const DisruptionBudget*> budgets = budgets_of(*each->pod);
     // The eviction API refuses every pod that has several budgets.
-    const bool is_allowed =
-        budgets.empty() || (budgets.size() == 1 && used[budgets[0]] < budgets[0]->allowed);
+    const bool has_share = budgets.size() == 1 && used[budgets[0]] < budgets[0]->allowed &&
+                           (each->yields || !uncertain_until_.contains(namespace_name));
+    const bool is_allowed = budgets.empty() || has_share;
     const bool yields = is_allowed || evicted_until_.contains(each->pod->name.key());
     if (yields && !budgets.empty()) ++used[budgets[0]];
     if (yields != each->yields) set_yields(*each, yields);

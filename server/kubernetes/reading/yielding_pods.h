@@ -63,8 +63,10 @@ class YieldingPods {
   void note_budgets(const std::string& namespace_name);
   /// Tessera does not start the pods of a delegated queue, so no pod yields while there is one.
   void set_delegating(bool delegates);
-  /// The budget may show an eviction before the pod does, so the pod keeps yielding for a moment.
+  /// The pod and its budget show an eviction in any order. For a moment, the pod therefore keeps
+  /// yielding, and no other pod gets a disruption that the budget may no longer allow.
   void note_eviction(const Pod& pod);
+  void note_refused_eviction(const Name& name);
   /// No pod of the node yields for that time, which doubles with each repetition up to an hour.
   void protect(const std::string& node, std::int64_t duration);
   /// Ends what the last two have begun, if it is due.
@@ -89,6 +91,7 @@ class YieldingPods {
   bool is_unprotected(const Candidate& each) const;
   std::vector<const DisruptionBudget*> budgets_of(const Pod& pod) const;
   void decide(Candidate& each);
+  void mark_outdated(const std::string& namespace_name);
   void share_budgets(const std::string& namespace_name);
   void set_yields(Candidate& each, bool yields);
   void note_change();
@@ -98,7 +101,9 @@ class YieldingPods {
   bool delegates_ = false;
   std::map<std::string, Candidate> candidates_;  // by Name::key()
   std::map<std::string, std::set<std::string>> keys_by_node_;
-  std::map<std::string, std::int64_t> evicted_until_;                  // by Name::key()
+  std::map<std::string, std::int64_t> evicted_until_;  // by Name::key()
+  /// The budgets of these namespaces may not show an eviction yet.
+  std::map<std::string, std::int64_t> uncertain_until_;
   std::map<std::string, Protection> protections_;                      // by node
   std::map<std::string, std::map<std::string, std::int64_t>> shares_;  // by namespace and budget
   std::set<std::string> outdated_namespaces_, readers_, outdated_readers_;

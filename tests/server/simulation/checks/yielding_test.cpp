@@ -146,6 +146,37 @@ TEST_F(Yielding, AfterARefusalTheGangBacksOff) {
   EXPECT_THAT(running("train"), SizeIs(4));
 }
 
+TEST_F(Yielding, APodStopsYieldingWhenItsBudgetHasRefusedItsEviction) {
+  start_checks();
+  workloads.stop_controller("idle");
+  network.intercept = [this](const Request& request) -> std::optional<Answer> {
+    if (!request.path.ends_with("/eviction")) return std::nullopt;
+    if (server.get("poddisruptionbudgets", "idle").is_null()) checks.add_budget(4);
+    return Answer{429, "", "the eviction would violate the pod's disruption budget", 0, true};
+  };
+  add_job({"train", 4});
+  run(3);
+  add_job({"next", 1});
+  run(3);
+  EXPECT_THAT(events("next"), Not(HasSubstr("Admitted")));
+}
+
+TEST_F(Yielding, NoOtherPodYieldsUntilTheBudgetShowsAnEviction) {
+  start_checks();
+  require_checks(3);
+  add_job({"first", 1});
+  add_job({"second", 1});
+  network.intercept = [this](const Request& request) -> std::optional<Answer> {
+    if (!request.path.ends_with("/eviction")) return std::nullopt;
+    // The budget's controller counts this a moment later.
+    loop.after(0, [this] { server.delete_pod("idle-0"); });
+    return Answer{201};
+  };
+  run(20);
+  EXPECT_THAT(running("first"), SizeIs(1));
+  EXPECT_THAT(events("second"), Not(HasSubstr("Admitted")));
+}
+
 TEST_F(Yielding, EvictionsThatKeepFailingHaveADeadline) {
   start_checks();
   refuse({"/eviction"}, 503);
