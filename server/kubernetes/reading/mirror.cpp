@@ -349,6 +349,7 @@ void Mirror::inherit(const Pod& old, Pod& pod) {
     if (!old.record.empty()) pod.record = old.record;
   }
   pod.was_outdated = old.was_outdated;
+  pod.is_left_behind = old.is_left_behind;
   if (old.bound) pod.bound_since = old.bound_since;
   if (!old.charge.cluster_queue.empty()) pod.charge = old.charge;
   if (!pod.managed && !pod.bound) return;
@@ -384,8 +385,11 @@ std::pair<bool, bool> Mirror::lateness(const Pod& pod) const {
 }
 
 /// If both the pod and its moved slot were charged, their queue would seem to borrow, and a reclaim
-/// could evict the gang that has just been repaired.
+/// could evict the gang that has just been repaired. An overdue pod is not charged again when its
+/// node returns, because its quota may have been promised by then.
 bool Mirror::is_left_behind(const Pod& pod) const {
+  const bool has_used_grace_period = pod.ends_at != 0 && pod.ends_at <= runtime_.wall_time();
+  if (pod.abandoned || (pod.is_left_behind && has_used_grace_period)) return true;
   if (!pod.terminating || !pod.shape || pod.record.empty()) return false;
   const GangRecord* gang = record({pod.name.namespace_name, pod.record});
   const topology::NodeRecord* node = nodes_.find(pod.node);
@@ -537,8 +541,7 @@ void Mirror::feed_pod(Pod& pod, Value object, std::optional<live::Manifest>& for
     pod.unread_owner = std::make_shared<core::Origin>(
         core::Origin{text("apiVersion"), text("kind"), text("name"), text("uid")});
   }
-  if (!pod.abandoned && !pod.is_left_behind &&
-      !stand_ins_.contains(Name{pod.name.namespace_name, pod.record}.key()))
+  if (!pod.is_left_behind && !stand_ins_.contains(Name{pod.name.namespace_name, pod.record}.key()))
     std::tie(how.cluster_queue, how.flavors) =
         std::tie(pod.charge.cluster_queue, pod.charge.flavors);
   if (pod.prepaid) how.cluster_queue = core::kPrepaidQueue;

@@ -102,8 +102,8 @@ struct Pod {
   // What the API server does not know.
   bool stale = false;            // What it depends on has changed, so it is being read again.
   bool overdue = false;          // It is still terminating after its grace period.
-  bool abandoned = false;        // It is overdue on a node that is not ready, so it uses no quota.
-  bool is_left_behind = false;   // It terminates on a broken node, and its moved slot pays.
+  bool abandoned = false;        // It is overdue on a node that is not ready.
+  bool is_left_behind = false;   // It terminates on a node that broke, and uses no quota.
   std::uint64_t seen = 0;        // Mirror::tick() when this version was read
   std::string claim;             // node of a release of this version that may still arrive
   std::string claimant;          // This is the uid of the job for which that release was sent.

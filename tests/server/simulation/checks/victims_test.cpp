@@ -553,6 +553,28 @@ TEST_F(Victims, APromiseEndsWhenOneOfSeveralVictimsCannotStop) {
   EXPECT_THAT(running("low"), SizeIs(2));
 }
 
+TEST_F(Victims, APromiseOutlastsTheReturnOfADeadNodeWithAnOverduePod) {
+  add_queue("a", 12);
+  add_job({"old", 1});
+  serve();
+  run(10);
+  const std::string stuck = pod("old", 0), dead = node(stuck);
+  controllers.fail_node(dead);
+  server.erase("jobs", "old");
+  run(60);
+  add_job({"low", 3});
+  run(10);
+  for (const std::string& each : running("low")) controllers.delay_next_step(each, 5 * kSecond);
+  add_job(urgent(3));
+  run(2);
+  ASSERT_THAT(says("urgent"), StartsWith("Waiting Preempting"));
+  controllers.delay_next_step(stuck, 20 * kSecond);
+  controllers.repair_node(dead);
+  run(8);
+  ASSERT_FALSE(server.get("pods", stuck).is_null());
+  EXPECT_THAT(running("urgent"), SizeIs(3));
+}
+
 TEST_F(Victims, APromiseIsRecordedBeforeAFailoverCanLoseIt) {
   add_stateful_set({"low", 4});
   Replica& leader = serve();
