@@ -95,6 +95,7 @@ GangRouter::GangRouter(std::shared_ptr<const Definitions> definitions, const Eng
 
 void GangRouter::take(Input& input, CycleRecord& record) {
   if (is_from_outside(input)) forget_evictions(input, gangs_, *definitions_, promises_);
+  if (std::holds_alternative<PodDelete>(input)) promises_.forget_lapses();
   std::visit(
       [&](auto& each) {
         using Each = std::decay_t<decltype(each)>;

@@ -31,6 +31,7 @@ std::vector<GangId> take_promised_turns(Plan& plan, Promises& promises) {
       promises.wake();
     } else if (outcome.turn != Turn::kPromised) {
       promises.forget(ended.emplace_back(outcome.gang));
+      if (outcome.turn == Turn::kRefused) promises.note_lapse(outcome.gang);
     }
   }
   std::erase_if(plan.queues, [](const QueueOutcomes& each) { return each.promised; });

@@ -6,6 +6,14 @@
 #include "model/siblings.h"
 
 namespace tessera::core {
+namespace {
+
+bool awaits(const PreemptionState::Promised& gang, const Workload& victim) {
+  const std::vector<std::string>& keys = gang.promise->waits_for;
+  return std::find(keys.begin(), keys.end(), victim.key()) != keys.end();
+}
+
+}  // namespace
 
 std::shared_ptr<const PreemptionState> Promises::share() {
   shared_ = true;
@@ -19,6 +27,7 @@ PreemptionState& Promises::edit() {
 
 void Promises::give(GangId gang, std::shared_ptr<const Workload> workload,
                     std::shared_ptr<const Promise> promise) {
+  lapsed_.erase(gang);
   edit().promises[gang] = {std::move(workload), std::move(promise)};
 }
 
@@ -33,8 +42,20 @@ void Promises::note_eviction(GangId victim, GangId preemptor,
 
 void Promises::adopt(const Admitted& held) {
   const WorkloadStatus& status = held.workload->status;
-  if (status.evicted || status.shed)
+  if (status.evicted || status.shed) {
     note_eviction(held.gang, kNoGang, status.evicted ? nullptr : status.shed);
+  } else if (status.protection == Protection::kFull) {
+    stop_awaiting(*held.workload);
+  }
+}
+
+void Promises::stop_awaiting(const Workload& victim) {
+  for (auto& [gang, each] : edit().promises) {
+    if (!awaits(each, victim)) continue;
+    each.promise = std::make_shared<Promise>(
+        Promise{each.promise->admission, {}, each.promise->grows, each.promise->repairs});
+    wake();
+  }
 }
 
 void Promises::end_eviction(GangId victim) {
@@ -58,23 +79,15 @@ void Promises::confirm_evicted_siblings(const Workload& gang) {
 }
 
 std::optional<std::pair<GangId, Gang>> Promises::cancel_needless_eviction() {
-  const auto awaits = [](const PreemptionState::Promised& gang, const Gang& victim) {
-    const std::vector<std::string>& keys = gang.promise->waits_for;
-    return std::find(keys.begin(), keys.end(), victim.workload->key()) != keys.end();
-  };
   const auto found = std::find_if(unconfirmed_.begin(), unconfirmed_.end(), [&](const auto& each) {
     const GangId preemptor = state_->evicting.at(each.first);
-    return !has(preemptor) || !awaits(state_->promises.at(preemptor), each.second);
+    return !has(preemptor) || !awaits(state_->promises.at(preemptor), *each.second.workload);
   });
   if (found == unconfirmed_.end()) return std::nullopt;
   std::pair<GangId, Gang> victim = *found;
   end_eviction(victim.first);
   forget(victim.first);
-  for (auto& [gang, each] : edit().promises) {
-    if (!awaits(each, victim.second)) continue;
-    each.promise = std::make_shared<Promise>(
-        Promise{each.promise->admission, {}, each.promise->grows, each.promise->repairs});
-  }
+  stop_awaiting(*victim.second.workload);
   wake();
   return victim;
 }
@@ -102,6 +115,17 @@ void Promises::end_instant() {
 
 void Promises::forget_history() {
   if (!state_->history.empty()) edit().history.clear();
+}
+
+void Promises::note_lapse(GangId preemptor) {
+  if (state_->history.empty()) lapsed_.clear();
+  lapsed_.insert(preemptor);
+}
+
+void Promises::forget_lapses() {
+  if (lapsed_.empty()) return;
+  std::erase_if(edit().history, [&](const auto& each) { return lapsed_.contains(each.second); });
+  lapsed_.clear();
 }
 
 void Promises::add_due(const GangTable& gangs, std::vector<Window>& windows) {

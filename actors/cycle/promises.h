@@ -37,7 +37,7 @@ class Promises {
   /// `shed`: it loses only these pods.
   void note_eviction(GangId victim, GangId preemptor = kNoGang,
                      std::shared_ptr<const Admission> shed = nullptr);
-  /// Notes the eviction that the status of an admitted gang tells of, if any.
+  /// Notes the eviction that the status of an admitted gang tells of, or that it is protected.
   void adopt(const Admitted& held);
   void end_eviction(GangId victim);
   /// An eviction can be cancelled until it is confirmed. `before` is the victim as it was.
@@ -47,7 +47,6 @@ class Promises {
   void confirm_evicted_siblings(const Workload& gang);
   void confirm_evictions() { unconfirmed_.clear(); }
   /// Ends one unconfirmed eviction that its preemptor no longer waits for, and returns the victim.
-  /// Other promises that counted on its room lapse in their next turn, unless they can start.
   std::optional<std::pair<GangId, Gang>> cancel_needless_eviction();
   /// Where evictions are only supposed, they end with their preemptor.
   void end_evictions_for(GangId preemptor);
@@ -59,6 +58,10 @@ class Promises {
   /// Forgets what note_repeat() has recorded.
   void end_instant();
   void forget_history();
+  /// Its victims have left in vain, for example because another scheduler has taken their room.
+  void note_lapse(GangId preemptor);
+  /// Lets those preemptors evict the same victims again.
+  void forget_lapses();
 
   /// Something has changed that may let a promised gang start.
   void wake() { due_ = true; }
@@ -67,10 +70,13 @@ class Promises {
 
  private:
   PreemptionState& edit();
+  /// The promises that counted on its room lapse in their next turn, unless they can start.
+  void stop_awaiting(const Workload& victim);
 
   std::shared_ptr<PreemptionState> state_ = std::make_shared<PreemptionState>();
   std::map<std::pair<GangId, GangId>, int> repeats_;
   std::map<GangId, Gang> unconfirmed_;
+  std::set<GangId> lapsed_;
   bool shared_ = false, due_ = false;
 };
 

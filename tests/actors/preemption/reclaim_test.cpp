@@ -142,6 +142,21 @@ TEST_F(Reclaim, APromiseDoesNotMakeItsQueueBorrow) {
   EXPECT_EQ(pods_of("first"), 2);
 }
 
+TEST_F(Reclaim, IsRepeatedWhenThePodThatTookThePromisedRoomEnds) {
+  set_quotas(48, 0);
+  fill({"a0"});
+  fill({"b0", "b1", "b2", "b3", "c0", "c1", "c2", "c3"}, "owner");
+  ASSERT_EQ(evicted_by({asks("train", rack())}), "a0");
+  PodRecord other;
+  other.name = "other";
+  other.node = topology::AskedText("a1");
+  other.request = rack().request;
+  EXPECT_EQ(evicted_by({PodUpdate{other}}), "");
+  EXPECT_EQ(end_evictions(), "");
+  ASSERT_EQ(pods_of("a0"), 1);
+  EXPECT_EQ(evicted_by({PodDelete{"", "other"}}), "a0");
+}
+
 /// The service of the team asks for a fifth pod, and gets the first host that becomes free.
 struct ReclaimOfGrowth : Reclaim {
   std::string evicted_for(std::int64_t pods, std::int64_t quota_of_team) {

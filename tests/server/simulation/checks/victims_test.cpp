@@ -553,6 +553,23 @@ TEST_F(Victims, APromiseEndsWhenOneOfSeveralVictimsCannotStop) {
   EXPECT_THAT(running("low"), SizeIs(2));
 }
 
+TEST_F(Victims, APromiseEndsWhenABudgetSparesOneOfItsVictims) {
+  serve();
+  add_stateful_set({"first", 2});
+  add_stateful_set({"second", 2});
+  workloads.add_budget("first", 2);
+  run(10);
+  refuse({"/eviction"}, 503);
+  add_job(urgent(4));
+  run(2);
+  ASSERT_THAT(says("urgent"), StartsWith("Waiting Preempting"));
+  workloads.add_budget("second", 0);
+  run(8);
+  allow_all();
+  run(60);
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction 201")));
+}
+
 TEST_F(Victims, APromiseOutlastsTheReturnOfADeadNodeWithAnOverduePod) {
   add_queue("a", 12);
   add_job({"old", 1});
