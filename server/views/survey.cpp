@@ -103,7 +103,7 @@ output::WaitRecord wait_record(const core::WorkloadState& gang, const config::Pr
 /// Returns null unless a lost node keeps the gang from running.
 const char* repair_state(const core::WorkloadState& gang, const config::Profile& profile) {
   if (gang.finished()) return nullptr;
-  if (gang.in_repair && gang.workload->has_protected_size(profile.protected_gpus))
+  if (gang.in_repair && live::engine_form(gang)->has_protected_size(profile.protected_gpus))
     return "Recovering";
   const bool lacks_nodes =
       gang.admission && (gang.admission->has_open_slots() || !live::lost_hosts(gang).empty());

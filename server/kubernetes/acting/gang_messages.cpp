@@ -8,6 +8,7 @@
 #include "output/text/pod_names.h"
 #include "output/text/preemption_text.h"
 #include "server/kubernetes/reading/constraints.h"
+#include "server/objects/gang_update.h"
 #include "topology/text/wording.h"
 
 namespace tessera::kubernetes {
@@ -74,7 +75,7 @@ std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReas
 
 std::string recovery_clause(const core::WorkloadState& gang, std::int64_t protected_gpus) {
   const bool displaces = gang.in_repair && !gang.cluster_queue.empty() &&
-                         core::may_displace(*gang.workload, protected_gpus);
+                         core::may_displace(*live::engine_form(gang), protected_gpus);
   const std::string right =
       "may evict gangs with fewer than " + counted(protected_gpus, "GPU", "GPUs") + ".";
   if (!gang.predecessor) return displaces ? ". It has lost a node, and " + right : "";

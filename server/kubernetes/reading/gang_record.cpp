@@ -20,6 +20,7 @@
 #include "server/api/item.h"
 #include "server/kubernetes/reading/admission_record.h"
 #include "server/objects/canonical_text.h"
+#include "server/objects/gang_update.h"
 #include "topology/nodes/integer.h"
 #include "topology/text/wording.h"
 
@@ -189,7 +190,7 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     out["selectorHashes"] = status.progress.selectors;
   if (gang.in_repair) {
     out["lostNode"] = true;
-    if (gang.workload->has_protected_size(protected_gpus)) out["recovering"] = true;
+    if (live::engine_form(gang)->has_protected_size(protected_gpus)) out["recovering"] = true;
   }
   if (gang.predecessor) out["predecessor"] = output::predecessor_json(*gang.predecessor);
   if (provisioning.number > 0) out["provisioning"] = attempt_json(provisioning);

@@ -86,6 +86,17 @@ TEST_F(LongJobs, AJobThatIsEnlargedDoesNotRecover) {
   EXPECT_FALSE(is_recovering());
 }
 
+TEST_F(LongJobs, FinishedPodsDoNotCountForTheProtectedSize) {
+  train_beside_backlog(3);
+  workloads.finish_pod(pod("train", 1));
+  run(10);
+  controllers.drain(node(pod("train", 0)));
+  run(100);
+  ASSERT_EQ(field(gang_status("train"), {"lostNode"}), true);
+  EXPECT_FALSE(is_recovering());
+  EXPECT_THAT(says("train"), Not(HasSubstr("may evict")));
+}
+
 TEST_F(LongJobs, AResubmittedJobDoesNotRecover) {
   lose_the_rack();
   server.erase("jobs", "train");
