@@ -555,6 +555,7 @@ class History : public Cluster {
       const std::int64_t before = network.activity();
       run(kPeriodSeconds);
       const bool still_lists = network.lag.was_raised_since(loop.now() - kPeriodSeconds * kSecond);
+      if (still_lists) run_short_pod();
       if (network.activity() != before || has_backoff() || still_lists) continue;
       Replica& leader = *current_.at(current_[0]->leads() ? 0 : 1);
       if (!leader.leads() || leader.engines() == 0) return checker.report(5, "no replica works");

@@ -114,7 +114,10 @@ inline bool is_admitted(const Json& gang) { return text(gang, {"status", "phase"
 std::int64_t nominal_gpus(const Json& queue);
 /// The name of a pod begins with that of its workload, and a hyphen.
 inline std::string app_of_gang(const Json& gang) {
-  return owner_of(gang).substr(0, owner_of(gang).find('-'));
+  constexpr std::string_view kGroupPrefix = "group-of-";
+  const std::string owner = owner_of(gang);
+  return owner.starts_with(kGroupPrefix) ? owner.substr(kGroupPrefix.size())
+                                         : owner.substr(0, owner.find('-'));
 }
 /// Returns the items of that list of each assignment.
 std::vector<std::reference_wrapper<const Json>> of_all_pod_sets(const Json& admission, Path list);

@@ -195,11 +195,21 @@ void RepairChecker::check_passed_over(const std::string& node, const Json& damag
       network_.loop.now() - since >= kMaxWait &&
       past_.workload(app_of_gang(damaged)).created_pod >= network_.lag.horizon();
   if (since >= network_.lag.horizon() || has_new_pod) return network_.pass(kOpenedLately);
-  // The two Gangs of one decision are written in any order.
-  network_.loop.after(Lag::kUsual, [=, this, other = name_of(damaged)] {
+  await_record(name_of(damaged), since, rack, violation);
+}
+
+/// The two Gangs of one decision are written in any order. A new leader writes a Gang only after
+/// it has fenced its pods, which a change freeze prevents.
+void RepairChecker::await_record(const std::string& gang, std::int64_t since,
+                                 const std::string& rack, const std::string& violation) {
+  const bool is_inherited = number(server_.get("gangs", gang), {"status", "term"}) <
+                            number(server_.get("leases", "tessera"), {"spec", "leaseTransitions"});
+  const bool is_frozen = is_inherited && network_.denies_releases;
+  network_.loop.after(Lag::kUsual, [=, this] {
+    if (is_frozen) return await_record(gang, since, rack, violation);
     // If the node is still held, it has room for both.
-    const bool is_unchanged = open_since_.contains(other) && open_since_[other] == since &&
-                              unserved_slots(server_.get("gangs", other), rack, "") > 0;
+    const bool is_unchanged = open_since_.contains(gang) && open_since_[gang] == since &&
+                              unserved_slots(server_.get("gangs", gang), rack, "") > 0;
     is_unchanged ? network_.report(8, violation) : network_.pass(kServedElsewhere);
   });
 }

@@ -18,6 +18,8 @@ class RepairChecker {
   void check_move(const Json& repaired, const std::string& node, const Json& damaged);
   /// Reports the violation, unless the damaged gang was served or the node was freed for a
   /// preemptor.
+  void await_record(const std::string& gang, std::int64_t since, const std::string& rack,
+                    const std::string& violation);
   void check_passed_over(const std::string& node, const Json& damaged,
                          const std::string& violation);
   std::vector<Json> pods_of_open_slots(const Json& gang);

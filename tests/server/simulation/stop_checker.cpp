@@ -25,7 +25,7 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kPodsUnknown{"stop", "the preemptor is suspended, and its pods differ from its template", 2.5},
     kRoomNotHeld{"stop", "no room is held, by the profile or in a delegated queue", 3},
     kScaledAway{"stop", "the owner has already scaled the pod away", 0.2},
-    kLateWrite{"stop", "a delayed write has admitted or evicted a Workload, or released a pod",
+    kLateWrite{"stop", "a delayed write has admitted or evicted a workload, or released a pod",
                0.5};
 
 /// The key of a gang is "ml/KIND-WORKLOAD", and that of a single pod continues after a hyphen.
@@ -57,10 +57,12 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
   if (resource == "gangs") {
     const Json& status = field(after, {"status"});
     note_promise(after);
+    if (awaits_victims(after) || admission_of(before) != admission_of(after)) note_lacking_quota();
     const auto stops = [](const Json& gang) {
       return text(gang, {"status", "phase"}) == "Evicting" ||
              !field(gang, {"status", "requeueState", "shed"}).is_null();
     };
+    if (stops(before) && !stops(after)) statements_[owner_of(before)].has_ended = true;
     if (!stops(after)) return;
     Statement& stated = statements_[owner_of(after)];
     // A new leader continues the eviction, but does not know for which gang it is.
@@ -226,12 +228,20 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
   Preemption in_cohort = stop;
   for (const auto& [name, past] : past_.workloads()) {
     const bool is_named = named.empty() || named.find("-" + name + "-") != std::string::npos;
+    const bool is_late = is_named && !named.empty() && stated.has_ended &&
+                         past.started_pod >= stated.began && network_.lag.is_raised();
+    if (is_late) return network_.pass(kLateWrite);
     if (!is_named || past.waited < stop.horizon) continue;
     if (may_preempt(past, past_.workload(victim), stated.horizon)) stop.preemptors.push_back(name);
     if (may_preempt(past, past_.workload(victim), kNever)) in_cohort.preemptors.push_back(name);
   }
   if (stop.preemptors.empty() && !named.empty() && !in_cohort.preemptors.empty()) {
-    if (may_borrow_unwritten(victim)) return network_.pass(kChargeUnseen);
+    // The Gang of a workload that has just ended may be written before that of the new borrower.
+    const std::string& queue = *past_.workload(victim).queues.begin();
+    const bool has_just_borrowed =
+        past_.charged_gpus()[queue] + past_.gpus_freed_since(queue, loop_.now() - Lag::kUsual) >
+        nominal_gpus(server_.get("clusterqueues", queue));
+    if (may_borrow_unwritten(victim) || has_just_borrowed) return network_.pass(kChargeUnseen);
     return loop_.after(Lag::kUsual, [=, this] { check_later_borrower(in_cohort, stated); });
   }
   if (stop.preemptors.empty())
@@ -313,10 +323,19 @@ void StopChecker::note_promise(const Json& gang) {
     for (const std::string& owner : {app, owner_of(gang)})
       awaited_[owner][key.get<std::string>()] = loop_.now();
   }
-  const std::string& queue = text(promise_of(gang), {"clusterQueue"});
-  // The leader may still have counted pods that have ended.
-  const std::int64_t freed = past_.gpus_freed_since(queue, network_.lag.horizon());
-  if (!past_.has_own_quota(queue, freed, past_.charged_gpus())) lacked_quota_[app] = loop_.now();
+}
+
+/// The Gangs of one decision are written in any order, so any write can show that a promise needs
+/// the quota of its victims.
+void StopChecker::note_lacking_quota() {
+  for (const auto& [name, gang] : server_.all("gangs")) {
+    if (!awaits_victims(gang)) continue;
+    const std::string& queue = text(promise_of(gang), {"clusterQueue"});
+    // The leader may still have counted pods that have ended.
+    const std::int64_t freed = past_.gpus_freed_since(queue, network_.lag.horizon());
+    if (!past_.has_own_quota(queue, freed, past_.charged_gpus()))
+      lacked_quota_[app_of_gang(gang)] = loop_.now();
+  }
 }
 
 void StopChecker::check_need(const std::string& victim, const std::string& preemptor,
@@ -344,6 +363,7 @@ void StopChecker::check_need(const std::string& victim, const std::string& preem
 void StopChecker::await_preemptor(Preemption stop) {
   for (const std::string& name : stop.preemptors) {
     if (past_.workload(name).started_pod >= stop.time) return network_.pass(kPreemptorStarts);
+    if (workloads_.differs_from_template(name)) stop.unlike_template.insert(name);
     if (stop.is_held && !stop.obstacle) stop.obstacle = obstacle_of(stop, name);
   }
   const Json& victim = server_.get("workloads", stop.victim);
@@ -436,7 +456,7 @@ bool StopChecker::have_rules_changed(const Preemption& stop, const std::string& 
 std::optional<Verdict> StopChecker::loss_of_room(const Preemption& stop,
                                                  const std::string& preemptor) {
   const WorkloadPast& own = past_.workload(preemptor);
-  if (own.suspended >= stop.horizon && workloads_.differs_from_template(preemptor))
+  if (own.suspended >= stop.horizon && stop.unlike_template.contains(preemptor))
     return kPodsUnknown;
   std::optional<Verdict> verdict;
   for (const auto& [name, other] : past_.workloads()) {

@@ -27,6 +27,7 @@ class StopChecker {
     std::vector<RecordedSlot> shed = {};  // These are no longer among the `slots`.
     bool has_run = false;
     std::int64_t began = kNever;
+    bool has_ended = false;  // The Gang no longer says this.
   };
   struct Preemption {
     std::string victim;
@@ -37,6 +38,7 @@ class StopChecker {
     bool is_held = true;                   // The room may still be held for a preemptor.
     std::optional<Verdict> obstacle = {};  // It has come while the room was held.
     std::int64_t resumed = kNever;  // The preemptor's controller has backed off until this time.
+    std::set<std::string> unlike_template = {};  // A preemptor may be deleted before it is judged.
   };
 
   void follow(const std::string& resource, const Json& before, const Json& after);
@@ -54,6 +56,7 @@ class StopChecker {
   bool may_borrow_unwritten(const std::string& victim);
   void check_later_borrower(const Preemption& stop, const Statement& stated);
   void note_promise(const Json& gang);
+  void note_lacking_quota();
   void check_need(const std::string& victim, const std::string& preemptor, const Statement& stated);
   void await_preemptor(Preemption stop);
   bool has_room(const Preemption& stop, const std::string& preemptor);
