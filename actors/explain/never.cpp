@@ -327,7 +327,13 @@ Reason plain_reason(const PlanQueue& queue, const Ledger& ledger, const Attempt&
                                                        : Reason::kTopologyFit;
   }
   if (attempt.uncovered) return Reason::kQuota;
-  const auto quota = std::find_if(attempt.rejections.begin(), attempt.rejections.end(), is_quota);
+  // A flavor whose quota could never be enough decides only if there is no other.
+  auto quota = std::find_if(attempt.rejections.begin(), attempt.rejections.end(),
+                            [](const FlavorRejection& each) {
+                              return each.kind == FlavorRejection::Kind::kNoUnusedQuota;
+                            });
+  if (quota == attempt.rejections.end())
+    quota = std::find_if(attempt.rejections.begin(), attempt.rejections.end(), is_quota);
   if (quota != attempt.rejections.end()) {
     return parent_is_short(queue, ledger, *quota) ? Reason::kQuotaParent : Reason::kQuota;
   }

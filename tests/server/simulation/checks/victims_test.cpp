@@ -284,6 +284,19 @@ TEST_F(Victims, NoneIsStoppedIfABudgetArrivesWhileThePreemptionIsDecided) {
   EXPECT_THAT(says("urgent"), HasSubstr("the disruption budget ml/web does not allow"));
 }
 
+TEST_F(Victims, ASuspendedJobOnTaintedNodesReclaimsAlthoughItsFirstFlavorHasNoGpus) {
+  add_queue("a", 16, true);
+  add_queue("b", 0, true);
+  add_cpu_flavor();
+  taint_gpu_nodes();
+  add_job({.name = "borrower", .pods = 4, .queue = "b"});
+  serve();
+  run(10);
+  add_job({"owner", 2, Way::kSuspend});
+  run(30);
+  EXPECT_THAT(running("owner"), SizeIs(2));
+}
+
 TEST_F(Victims, ASuspendedJobOnTaintedNodesIsResumedOnlyIfItCouldPreemptForQuota) {
   taint_gpu_nodes();
   add_job({"low", 4});
