@@ -255,7 +255,9 @@ void ObjectStore::mark(Stale stale) {
   }
   if (!stale.all) return;
   for (const auto& [key, gang] : gangs_.all()) {
-    if (only_managed_ && gang->admission &&
+    if (!only_managed_ || !gang->admission) continue;
+    // A gang tree ignores the changes of its objects while its Topology is missing.
+    if (gang->workload->gang.is_tree() ||
         gang->workload->held_by != cluster_.unreadable_queue_of(*gang->workload))
       mark(gang->source);
   }

@@ -208,6 +208,22 @@ TEST_F(ScalingTree, AReplicaThatReturnsAtOncePreemptsNobody) {
   EXPECT_THAT(events("low"), Not(HasSubstr("Preempted")));
 }
 
+TEST_F(ScalingTree, AReplicaThatIsAddedWhileItsTopologyIsMissingStartsWhenThatReturns) {
+  scale({"one"});
+  const Json topology = server.get("topologies", "racks");
+  Json other = named("other");
+  other["spec"] = topology["spec"];
+  server.put("topologies", other);
+  server.erase("topologies", "racks");
+  run(5);
+  tree.scale_to({"one", "two"});
+  run(10);
+  ASSERT_THAT(members(), SizeIs(3));
+  server.put("topologies", topology);
+  run(10);
+  EXPECT_THAT(members(), SizeIs(6));
+}
+
 TEST_F(ScalingTree, AnAddedReplicaThatIsRequiredGrowsAgainInPlaceOfALostSlot) {
   tree.spec = Json::object();
   scale({"one"});
