@@ -75,7 +75,11 @@ void ClusterPast::note_lost_nodes() {
     const std::vector<std::string> hosts = hosts_in(admission_of(gang));
     const std::string app = app_of_gang(gang);
     WorkloadPast& past = by_workload_[app];
-    if (std::any_of(hosts.begin(), hosts.end(), std::bind_front(&ClusterPast::is_broken, this))) {
+    // A gang cannot restart on a node that has left its rack.
+    const auto is_lost = [&](const std::string& node) {
+      return is_broken(node) || by_node_[node].relabeled != kNever;
+    };
+    if (std::any_of(hosts.begin(), hosts.end(), is_lost)) {
       past.lost_node = kStill;
     } else if (is_admitted(gang) && past.waited != kStill) {
       note(past.lost_node, false);

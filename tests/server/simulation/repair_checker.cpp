@@ -67,17 +67,21 @@ void RepairChecker::follow(const std::string& resource, const Json& before, cons
   // A gang that has slots or pods already is repaired or adopted, and not admitted.
   const bool is_admission =
       admission_of(before).is_null() && past_.running(app_of_gang(after)) == 0;
-  const bool is_growth =
-      !admission_of(before).is_null() &&
-      hosts_in(admission_of(after)).size() > hosts_in(admission_of(before)).size();
+  const std::vector<std::string> hosts = hosts_in(admission_of(after));
+  const std::int64_t added_slots = std::ssize(hosts) - std::ssize(hosts_in(admission_of(before)));
+  const bool is_growth = !admission_of(before).is_null() && added_slots > 0;
   if (!is_admission && !is_growth && open_slots_of(before) == 0) return;
   const std::set<std::string> old = kept_nodes(before);
   for (const std::string& node : kept_nodes(after)) {
     if (old.contains(node)) continue;
     for (const auto& [other, since] : open_since_) {
       if (other == name) continue;
-      is_admission || is_growth ? check_admission(after, node, server_.get("gangs", other))
-                                : check_move(after, node, server_.get("gangs", other));
+      // One write can show a repair, and a growth into the rest of its node.
+      const bool repairs =
+          open_slots_of(before) > 0 && std::count(hosts.begin(), hosts.end(), node) > added_slots;
+      (is_admission || is_growth) && !repairs
+          ? check_admission(after, node, server_.get("gangs", other))
+          : check_move(after, node, server_.get("gangs", other));
     }
   }
 }

@@ -78,6 +78,7 @@ void RestartChecker::note_admitted(const Json& job, const Json& gang, Run& run) 
   const bool is_whole = past_.running(name_of(job)) >= least_pods(job);
   run.whole_since = is_whole ? std::min(run.whole_since, loop_.now()) : kStill;
   run.was_whole = run.was_whole || run.whole_since < network_.lag.horizon();
+  if (is_whole) run.whole_size = size_of(job);
   run.left = kStill;
   run.was_behind_reservation = false;
   // A new leader does not know that a restart has ended if the next one has already begun.
@@ -87,7 +88,7 @@ void RestartChecker::note_admitted(const Json& job, const Json& gang, Run& run) 
       workloads_.creates_from(name_of(job)) > loop_.now() && !network_.lag.is_raised();
   if ((!is_whole && !backs_off) || may_seem_incomplete) run.incomplete_time += kSecond;
   const bool may_back_off = past_.may_back_off(name_of(job));
-  if (may_back_off) run.backoff_time += kSecond;
+  if (may_back_off || may_seem_incomplete) run.backoff_time += kSecond;
   // The Gang records its times a few seconds late, so a new leader may count less.
   if (network_.lag.is_raised() || run.whole_since < loop_.now() - kMaxWait + 5 * kSecond)
     run.empty_time = run.paused_time = 0;
@@ -120,8 +121,10 @@ void RestartChecker::follow(const std::string& resource, const Json& before, con
   };
   if (is_admitted(after) && admitted_at(after) == admitted_at(before)) return;
   Run& run = found->second;
+  const Json& job = server_.get("jobs", found->first);
   const bool restarts = run.was_whole && past_.running(found->first) == 0 &&
-                        runs_all_ranks_together(server_.get("jobs", found->first));
+                        runs_all_ranks_together(job) &&
+                        number(job, {"status", "succeeded"}) < run.whole_size;
   if (restarts && text(after, {"status", "phase"}) == "Evicting") check_end(before, after, run);
   run = {
       .stopped = run.stopped,
@@ -271,8 +274,19 @@ bool RestartChecker::may_evict(const Json& job, const Json& gang, Right right) {
   const bool displaces = recovering_.contains(name_of(job)) &&
                          victim.most_gpus < past_.protected_gpus() &&
                          priority_of(gang) <= *own.priorities.begin();
-  if (right == Right::kDisplacement) return displaces;
   const std::string& queue = text(admission_of(gang), {"clusterQueue"});
+  if (right == Right::kDisplacement) {
+    // An admitted gang does not evict its own queue's gangs in order to stop borrowing.
+    const auto& gangs = server_.all("gangs");
+    const bool is_admitted_borrower =
+        !past_.has_own_quota(queue_of(job), 0, past_.charged_gpus()) &&
+        std::any_of(gangs.begin(), gangs.end(), [&](const auto& each) {
+          return owner_of(each.second) == name_of(job) && is_admitted(each.second);
+        });
+    const bool could_reclaim = is_admitted_borrower && queue != queue_of(job) &&
+                               past_.may_reclaim(queue, queue_of(job), kNever);
+    return displaces && !could_reclaim && !server_.get("clusterqueues", queue).is_null();
+  }
   if (queue == queue_of(job))
     return priority_of(gang) < *past_.workload(name_of(job)).priorities.begin();
   const Json& other = server_.get("clusterqueues", queue);

@@ -24,6 +24,7 @@ class RestartChecker {
     // These are about its present admission.
     std::int64_t whole_since = kStill;
     bool was_whole = false;
+    std::int64_t whole_size = 0;        // The ranks above this size have never run.
     std::int64_t incomplete_time = 0;   // It has lacked a pod for this long, apart from backoffs.
     std::int64_t had_unbound = kNever;  // A released pod was not bound.
     std::int64_t empty_time = 0;        // It has had no pod since it last ran whole for kMaxWait.

@@ -13,6 +13,7 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kMayDisplace{"displacement", "a protected gang has lost a node, and its victim is smaller"},
     kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
+    kMayPreempt{"victim", "a Workload has a lower priority, or its queue borrows"},
     kPromiseUnseen{"victim", "no Gang has shown the promise that awaited the victim", 2},
     kChargeUnseen{"victim", "a decision that no Gang shows yet uses the quota", 0.2},
     kPreemptorChanged{"stop", "the preemptor is changed, held or denied before its promise ends",
@@ -62,12 +63,14 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
       return text(gang, {"status", "phase"}) == "Evicting" ||
              !field(gang, {"status", "requeueState", "shed"}).is_null();
     };
-    if (stops(before) && !stops(after)) statements_[owner_of(before)].has_ended = true;
+    if (const auto old = statements_.find(owner_of(before)); old != statements_.end())
+      old->second.has_ended = !stops(after);
     if (!stops(after)) return;
     Statement& stated = statements_[owner_of(after)];
     // A new leader continues the eviction, but does not know for which gang it is.
-    const bool continues_displacement = stops(before) && stated.message.ends_with("(Repair)") &&
-                                        text(status, {"message"}) == "evicted for another gang";
+    const bool continues_displacement =
+        stops(before) && stated.message.ends_with("(Repair)") &&
+        text(status, {"message"}).ends_with("evicted for another gang");
     if (continues_displacement) return;
     stated = {text(status, {"reason"}),
               text(status, {"message"}),
@@ -142,6 +145,8 @@ void StopChecker::check_missing_pod(const std::string& name, const Statement& st
   const std::int64_t horizon = network_.lag.horizon();
   const std::string what =
       name + " is stopped with the reason \"" + stated.reason + "\", although ";
+  if (stated.reason == "PodsReadyTimeout" && has_never_been_ready(name))
+    return network_.pass(kDeadlinePassed);
   if (own.incomplete < horizon || own.incomplete_since == loop_.now())
     return network_.report(3, what + "it is whole");
   const std::int64_t limit = deadline_of(name, stated);
@@ -153,6 +158,22 @@ void StopChecker::check_missing_pod(const std::string& name, const Statement& st
                                own.started_pod >= stated.horizon && !stated.has_run;
   if (is_late_release) return network_.pass(kLateWrite);
   network_.report(3, what + "no deadline has passed");
+}
+
+/// Returns true if the Job still has fewer ready pods than slots long after its admission.
+bool StopChecker::has_never_been_ready(const std::string& name) {
+  const std::set<std::string> pods = workloads_.pods_of(name);
+  const auto ready = std::count_if(pods.begin(), pods.end(), [&](const std::string& each) {
+    return is_true(server_.get("pods", each), "Ready");
+  });
+  const std::string latest = timestamp(loop_.wall_time() - kReadyTimeout);
+  const auto& gangs = server_.all("gangs");
+  return std::any_of(gangs.begin(), gangs.end(), [&](const auto& each) {
+    const Json& gang = each.second;
+    return owner_of(gang) == name && ready < std::ssize(hosts_in(admission_of(gang))) &&
+           text(admission_of(gang), {"admittedAt"}) <= latest &&
+           field(gang, {"status", "requeueState", "progress", "started"}) != true;
+  });
 }
 
 /// A spare counts only if the leader must have known of it.
@@ -246,6 +267,7 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
   }
   if (stop.preemptors.empty())
     return network_.report(3, victim + " is stopped, although nobody may preempt it: " + message);
+  if (!server_.get("workloads", victim).is_null()) network_.pass(kMayPreempt);
   follow_up(stop, named.empty() ? Statement() : stated);
 }
 
@@ -470,7 +492,10 @@ std::optional<Verdict> StopChecker::loss_of_room(const Preemption& stop,
                                  other.queues != own.queues &&
                                  *other.priorities.rbegin() >= *own.priorities.rbegin();
     if (!verdict && (is_higher_workload || may_pass || is_earlier_head)) verdict = kRoomNotHeld;
-    if (other.started_pod < stop.time) continue;
+    const bool may_have_room = other.started_pod >= stop.time ||
+                               (other.started_pod < other.waited_since && name != preemptor &&
+                                !admitted_[name].since(stop.time).empty());
+    if (!may_have_room) continue;
     if (!holds_room_) return kRoomNotHeld;
     // A victim whose queue label has changed returns to the new queue.
     const bool has_new_rights = (other.changed >= stop.time && other.priorities.size() > 1) ||

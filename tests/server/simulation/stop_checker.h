@@ -47,6 +47,7 @@ class StopChecker {
   /// Returns how long the gang must have been below its minimum.
   std::int64_t deadline_of(const std::string& name, const Statement& stated);
   void check_missing_pod(const std::string& name, const Statement& stated);
+  bool has_never_been_ready(const std::string& name);
   bool spares_fit(const std::string& name, const Statement& stated);
   std::int64_t term();
   Preemption preemption_of(const std::string& victim);
