@@ -436,7 +436,7 @@ void GangActor::evict() {
     status.message += "; " + writer_.outcome().stop_refusal;
   // Nothing can start without a record, so a gang without one needs none to be withdrawn.
   const bool is_recorded =
-      refused || (record_.current() == nullptr && has_no_pods) || record(status, Lane::kUrgent);
+      refused || (record_.stays_absent(*gang_) && has_no_pods) || record(status, Lane::kUrgent);
   const bool frees_quota = has_no_pods && directive.order->what == core::GangOrder::What::kStopped;
   if (is_recorded && (!frees_quota || end_provisioning())) carry_out(std::move(directive));
 }

@@ -42,6 +42,11 @@ void RecordWriter::follow_later_attempt() {
   }
 }
 
+bool RecordWriter::lacks_owner(const core::WorkloadState& gang) const {
+  const Job* job = mirror_.job(*gang.workload);
+  return owners(*gang.workload).empty() || (job == nullptr ? !gang.of_pods : job->terminating);
+}
+
 bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& status, Lane lane) {
   if (calls_.is_under_way(kRecordPurpose) && lane != Lane::kUrgent) return false;
   follow_later_attempt();
@@ -53,16 +58,14 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
     if (matched_ != wanted && old->status == with_admission(status, rest)) matched_ = wanted;
     if (matched_ == wanted) return true;
   }
-  const Job* job = mirror_.job(*gang.workload);
-  const std::vector<core::Origin> all = owners(*gang.workload);
-  // The garbage collector would delete it again at once.
-  if (old == nullptr && (all.empty() || (job == nullptr ? !gang.of_pods : job->terminating)))
-    return false;
+  if (old == nullptr && lacks_owner(gang)) return false;
   if (lane == Lane::kUrgent) calls_.drop_background(kRecordPurpose);
   if (!may_write()) return false;
   const std::string text = with_admission(status, rest);
-  Request request = write_record(*gang.workload, all, old, is_active(*gang.workload), text);
+  Request request =
+      write_record(*gang.workload, owners(*gang.workload), old, is_active(*gang.workload), text);
   request.lane = lane;
+  has_written_ = true;
   const auto answered = [this, text, rest,
                          admits = status.admission != nullptr](const Answer& answer) {
     if (admits && (answer.rejected() || answer.code == 403)) {

@@ -33,6 +33,10 @@ class RecordWriter {
   bool is_active(const core::Workload& workload) const;
   /// True if the Gang has that status, and no write of it is under way.
   bool write(const core::WorkloadState& gang, const GangStatus& status, Lane lane);
+  /// Returns true if the Gang does not exist, and no delayed request can leave one behind.
+  bool stays_absent(const core::WorkloadState& gang) const {
+    return current() == nullptr && (!has_written_ || lacks_owner(gang));
+  }
   /// Returns the API server's message if it keeps refusing an admission, or else an empty text.
   std::string refusal() const { return refusals_ >= kMostRefusals ? refusal_ : ""; }
   void forget_refusal() { refusals_ = 0; }
@@ -47,6 +51,8 @@ class RecordWriter {
   static constexpr int kMostRefusals = 3;
 
   bool may_write();
+  /// The garbage collector would delete the Gang at once.
+  bool lacks_owner(const core::WorkloadState& gang) const;
   void follow_later_attempt();
   /// Finds out from the Gang that was just written which fields its definition lacks.
   void note_schema(const std::string& sent_status, const std::string& stored_gang);
@@ -61,6 +67,7 @@ class RecordWriter {
   ProvisioningAttempt provisioning_;
   std::string refusal_;
   int refusals_ = 0;
+  bool has_written_ = false;
   /// These are the version and the two parts of the status that last matched. They save comparing a
   /// large admission.
   std::tuple<std::string, std::shared_ptr<const std::string>, std::string> matched_;

@@ -605,6 +605,19 @@ TEST_F(Victims, APromiseOutlastsTheReturnOfADeadNodeWithAnOverduePod) {
   EXPECT_THAT(running("urgent"), SizeIs(3));
 }
 
+TEST_F(Victims, AVictimKeepsItsRoomWhileTheCreationOfItsGangMayStillArrive) {
+  serve();
+  refuse({"create ", "/gangs", "job-low"}, 0);
+  add_job({"low", 4});
+  run(2);
+  add_job(urgent(4));
+  run(5);
+  EXPECT_THAT(says("urgent"), StartsWith("Waiting Preempting"));
+  allow_all();
+  run(30);
+  EXPECT_THAT(running("urgent"), SizeIs(4));
+}
+
 TEST_F(Victims, APromiseIsRecordedBeforeAFailoverCanLoseIt) {
   add_stateful_set({"low", 4});
   Replica& leader = serve();
