@@ -118,8 +118,11 @@ void Promises::forget_history() {
 }
 
 void Promises::note_lapse(GangId preemptor) {
-  if (state_->history.empty()) lapsed_.clear();
   lapsed_.insert(preemptor);
+  std::erase_if(lapsed_, [&](GangId gang) {
+    return std::none_of(state_->history.begin(), state_->history.end(),
+                        [&](const auto& each) { return each.second == gang; });
+  });
 }
 
 void Promises::forget_lapses() {
