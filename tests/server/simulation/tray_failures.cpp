@@ -13,6 +13,10 @@ std::int64_t count_missing(const std::set<std::string>& old, const std::set<std:
                        [&](const auto& each) { return !now.contains(each); });
 }
 
+bool fails_pods(TrayFailures::Harm harm) {
+  return harm != TrayFailures::Harm::kDeath && harm != TrayFailures::Harm::kDrain;
+}
+
 }  // namespace
 
 TrayFailures::TrayFailures(Cluster& cluster, const Site& site, ReplicaOptions& options)
@@ -124,12 +128,14 @@ std::string TrayFailures::harm(Harm harm) {
     server_.patch("nodes", node, {{"spec", {{"taints", taints}}}});
   }
   if (harm == Harm::kDrain) nodes.drain(node);
-  if (harm != Harm::kDeath && harm != Harm::kDrain) nodes.fail_pods(node);
+  if (fails_pods(harm)) nodes.fail_pods(node);
+  is_broken_ = true;
   return node;
 }
 
 void TrayFailures::mend(const std::string& node) {
   cluster_.network.note("node " + node + " is mended");
+  is_broken_ = false;
   cluster_.controllers.repair_node(node);
   cluster_.controllers.set_health_label(node, true);
   cluster_.controllers.set_hardware_condition(node, true);
@@ -177,7 +183,15 @@ std::string TrayFailures::fail_and_recover(Harm harm) {
   if (std::ssize(ranks) != kRanks) return "the job does not run: " + cluster_.events(kName);
   const std::string admission = admitted_at(), node = this->harm(harm);
   if (site_.room == Room::kNone) loop_.after(kTrayReturns, [=, this] { mend(node); });
-  for (const std::int64_t began = loop_.now(); !runs_without(ranks); cluster_.run(1)) {
+  const std::int64_t began = loop_.now();
+  // A leader that has not heard of the harm yet may put a new pod on the tray, which fails too.
+  const auto run_one_second = [&] {
+    cluster_.run(1);
+    const Lag& lag = cluster_.network.lag;
+    if (fails_pods(harm) && lag.is_raised() && lag.horizon() <= began && is_broken_)
+      cluster_.controllers.fail_pods(node);
+  };
+  for (; !runs_without(ranks); run_one_second()) {
     const std::int64_t due = std::max(began, cluster_.workloads.creates_from(kName)) + kRepairTime;
     if (admitted_at() != admission) return "the job has lost its racks: " + cluster_.events(kName);
     if (cluster_.network.lag.horizon() > due)

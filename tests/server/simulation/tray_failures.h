@@ -55,6 +55,7 @@ class TrayFailures {
   const Site site_;
   std::optional<JobSet> job_set_;
   std::int64_t trays_ = 0;
+  bool is_broken_ = false;  // A tray was harmed, and has not been mended since.
 };
 
 }  // namespace tessera::simulation
