@@ -226,7 +226,7 @@ void GangActor::wait() {
         return each.second->runs() && shared_.mirror.nodes().find(each.second->node) == nullptr;
       }))
     shared_.blocked.emplace(record_.name().key(), this);
-  // Its victims are about to stop, and a new leader holds their room only for a recorded promise.
+  // Its victims stop only when its Gang shows the promise.
   const bool awaits_victims = gang_->promise && !gang_->promise->waits_for.empty();
   if (ordering_ || (!awaits_victims && !calls_->is_past(changed_at_ + kSettleTime))) return;
   announced_ = false;

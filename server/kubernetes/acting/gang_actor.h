@@ -31,8 +31,8 @@ class GangActor {
   void note_budget_count();
   void note_pod(const Pod& pod);
   void note_node(topology::Symbol host);
-  /// The eviction of one of its victims was refused.
   bool has_stopped() const { return supervisor_.stopper().has_stopped(); }
+  /// The eviction of one of its victims was refused.
   void back_off() { order(supervisor_.back_off(*gang_)); }
   /// It has said so, and has not been woken since.
   bool is_idle() const { return idle_; }

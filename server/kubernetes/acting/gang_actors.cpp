@@ -129,6 +129,8 @@ void GangActors::count_gang(const live::GangPtr& gang, bool comes) {
     return;
   count(shared_.queued, gang->workload->key());
   if (!gang->promise) return;
+  if (!gang->stored)
+    count(shared_.promised, std::pair(gang->workload->key(), record_name(*gang->workload).key()));
   for (const std::string& victim : gang->promise->waits_for)
     count(shared_.awaited, std::pair(victim, gang->workload->key()));
 }

@@ -4,6 +4,8 @@
 //
 // - The pods are being listed again. The scheduler has then chosen the victim on outdated pods, so
 //   the eviction is cancelled after the list, and the preemptor searches again.
+// - The preemptor's Gang does not show the promise yet, so a new leader would not hold the room.
+//   This wait ends after kubernetes.bindTimeout, because the write may be denied for good.
 // - A disruption budget may still refuse another victim of the same preemptor.
 #pragma once
 
@@ -24,6 +26,9 @@ class VictimTurn {
       return VictimStep::kWait;
     }
     if (state_ == State::kAwaitsList) return VictimStep::kCancel;
+    const std::int64_t now = shared.runtime.now();
+    if (!waits_until_) waits_until_ = now + shared.settings.bind_timeout;
+    if (now < *waits_until_ && shared.has_unrecorded_promise(victim)) return VictimStep::kWait;
     const VictimStep step = shared.follow_other_victims(victim);
     if (step == VictimStep::kStop) state_ = State::kBegun;
     return step;
@@ -32,6 +37,7 @@ class VictimTurn {
  private:
   enum class State : std::uint8_t { kNew, kAwaitsList, kBegun };
   State state_ = State::kNew;
+  std::optional<std::int64_t> waits_until_;  // This is a steady time.
 };
 
 }  // namespace tessera::kubernetes

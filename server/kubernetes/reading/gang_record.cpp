@@ -153,6 +153,8 @@ GangRecord record_of(Value object) {
   out.in_repair = status["lostNode"].text() == "true";
   for (Value node = status["requeueState"]["suspectNodes"].first(); node; node = node.next())
     out.suspect_nodes.emplace_back(node.text());
+  for (Value key = status["requeueState"]["promise"]["waitsFor"].first(); key; key = key.next())
+    out.awaited.emplace(key.text());
   out.cluster_queue = status["admission"]["clusterQueue"].text();
   for (Value each = status["admission"]["podSetAssignments"].first(); each; each = each.next()) {
     std::string text;

@@ -35,6 +35,7 @@ struct GangRecord {
   std::optional<core::AdmittedTerms> terms;
   core::GangProgress progress;
   std::vector<std::string> suspect_nodes;
+  std::set<std::string> awaited;  // These are the keys of the gangs that its promise waits for.
   bool started = false, in_repair = false;
   std::int64_t term = 0, max_exec_time = 0, admitted_limit = 0;
   ProvisioningAttempt provisioning;

@@ -152,7 +152,7 @@ TEST_F(HeldRoom, APromiseOutlastsTheReturnOfADeadNodeWithAnOverduePod) {
 
 TEST_F(HeldRoom, AVictimKeepsItsRoomWhileTheCreationOfItsGangMayStillArrive) {
   serve();
-  refuse({"create ", "/gangs", "job-low"}, 0);
+  refuse({"create ", "/gangs", R"("name":"job-low)"}, 0);
   add_job({"low", 4});
   run(2);
   add_job(urgent(4));
@@ -174,6 +174,31 @@ TEST_F(HeldRoom, APromiseIsRecordedBeforeAFailoverCanLoseIt) {
   run(2);
   ASSERT_FALSE(leader.process().alive());
   EXPECT_THAT(says("urgent"), StartsWith("Waiting Preempting"));
+}
+
+TEST_F(HeldRoom, VictimsWaitUntilThePromiseIsRecorded) {
+  add_stateful_set({"low", 4});
+  serve();
+  run(10);
+  refuse({"create ", "/gangs", "job-urgent"}, 503);
+  add_job(urgent(4));
+  run(10);
+  ASSERT_THAT(says("low"), StartsWith("Evicting Preempted"));
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction")));
+  allow_all();
+  run(30);
+  EXPECT_THAT(running("urgent"), SizeIs(4));
+}
+
+TEST_F(HeldRoom, APreemptorLearnsThatItsGangIsDeniedForGood) {
+  add_stateful_set({"low", 4});
+  serve();
+  run(10);
+  refuse({"create ", "/gangs", "job-urgent"}, 403, "change freeze");
+  add_job(urgent(4));
+  run(200);
+  EXPECT_THAT(events("urgent"), HasSubstr("its Gang cannot be written: change freeze"));
+  EXPECT_THAT(running("low"), SizeIs(4));
 }
 
 }  // namespace
