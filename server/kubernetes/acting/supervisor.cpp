@@ -106,7 +106,8 @@ Directive Supervisor::waiting(const core::WorkloadState& gang, const GangRecord*
   const bool was_tried =
       gang.reason != core::Reason::kNone && gang.reason != core::Reason::kBackoff &&
       gang.reason != core::Reason::kBehindHead && gang.reason != core::Reason::kGated;
-  if (gang.avoid.empty() || gang.deactivated || !was_tried) return {};
+  const bool fits_elsewhere = gang.reason == core::Reason::kPreempting;
+  if (gang.avoid.empty() || gang.deactivated || !was_tried || fits_elsewhere) return {};
   return {order_to(What::kAvoidNothing)};
 }
 

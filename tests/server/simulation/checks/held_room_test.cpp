@@ -201,5 +201,20 @@ TEST_F(HeldRoom, APreemptorLearnsThatItsGangIsDeniedForGood) {
   EXPECT_THAT(running("low"), SizeIs(4));
 }
 
+TEST_F(HeldRoom, APreemptorWaitsForItsPromiseInsteadOfANodeThatItAvoids) {
+  controllers.set_unbindable("r-0", true);
+  add_job(urgent(3));
+  serve();
+  run(150);
+  add_job({"low", 2});
+  run(85);
+  ASSERT_THAT(nodes("low"), ElementsAre("r-1"));
+  controllers.delay_next_step(pod("low", 1), 20 * kSecond);
+  run(10);
+  ASSERT_THAT(says("urgent"), StartsWith("Waiting Preempting"));
+  run(30);
+  EXPECT_THAT(nodes("urgent"), ElementsAre("r-1", "r-2", "r-3"));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
