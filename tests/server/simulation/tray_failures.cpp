@@ -184,11 +184,12 @@ std::string TrayFailures::fail_and_recover(Harm harm) {
   const std::string admission = admitted_at(), node = this->harm(harm);
   if (site_.room == Room::kNone) loop_.after(kTrayReturns, [=, this] { mend(node); });
   const std::int64_t began = loop_.now();
-  // A leader that has not heard of the harm yet may put a new pod on the tray, which fails too.
+  // A leader that has not heard of the harm yet may put a new rank on the tray, which fails too.
   const auto run_one_second = [&] {
     cluster_.run(1);
     const Lag& lag = cluster_.network.lag;
-    if (fails_pods(harm) && lag.is_raised() && lag.horizon() <= began && is_broken_)
+    const bool may_be_unseen = is_broken_ && lag.is_raised() && lag.horizon() <= began;
+    if (fails_pods(harm) && may_be_unseen && runs_without(ranks))
       cluster_.controllers.fail_pods(node);
   };
   for (; !runs_without(ranks); run_one_second()) {
