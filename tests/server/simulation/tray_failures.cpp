@@ -8,6 +8,9 @@ constexpr const char *kImex = "compute-domain.nvidia.com",
                      *kChannelClass = "compute-domain-default-channel.nvidia.com",
                      *kXidTaint = "example.com/xid";
 
+constexpr Verdict kKeepsRacks{"tray", "the job keeps its admission"},
+    kRestartUnseen{"tray", "a fault hides the restart for longer than the wait after a drain", 0.2};
+
 std::int64_t count_missing(const std::set<std::string>& old, const std::set<std::string>& now) {
   return std::count_if(old.begin(), old.end(),
                        [&](const auto& each) { return !now.contains(each); });
@@ -192,16 +195,22 @@ std::string TrayFailures::fail_and_recover(Harm harm) {
     if (fails_pods(harm) && may_be_unseen && runs_without(ranks))
       cluster_.controllers.fail_pods(node);
   };
+  std::optional<Verdict> exemption;
   for (; !runs_without(ranks); run_one_second()) {
     const std::int64_t due = std::max(began, cluster_.workloads.creates_from(kName)) + kRepairTime;
-    if (admitted_at() != admission) return "the job has lost its racks: " + cluster_.events(kName);
+    if (admitted_at() != admission && !exemption) {
+      if (harm != Harm::kDrain || !cluster_.network.lag.was_raised_since(began))
+        return "the job has lost its racks: " + cluster_.events(kName);
+      exemption = kRestartUnseen;
+    }
     if (cluster_.network.lag.horizon() > due)
       return "the job does not run again: " + text(cluster_.gang_status(kName), {"message"});
   }
   const std::int64_t victims = count_missing(backlog, running_backlog());
-  if (victims > (site_.room == Room::kSpare ? 1 : kSlice))
+  cluster_.network.pass(exemption.value_or(kKeepsRacks));
+  if (!exemption && victims > (site_.room == Room::kSpare ? 1 : kSlice))
     return std::to_string(victims) + " Jobs were evicted for one tray";
-  if (site_.kind == Kind::kJobForEachSlice &&
+  if (!exemption && site_.kind == Kind::kJobForEachSlice &&
       count_missing(ranks, cluster_.running(kName)) > kSlice)
     return "the healthy slice was stopped";
   if (const std::string pod = misplaced_pod(site_.room == Room::kNone ? "" : node); !pod.empty())
