@@ -109,6 +109,7 @@ Answer Connection::call(Request request) {
       request.resource.starts_with("provisioningrequests"))
     request.path += "?dryRun=All";
   network_.serves_replica = true;
+  network_.client = process_.identity();
   network_.serves_deletion = request.verb == "delete";
   Answer answer = refused       ? *refused
                   : skips_fence ? pretend_fence(network_.server, request)

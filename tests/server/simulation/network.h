@@ -73,6 +73,7 @@ struct Network {
   Findings findings = {};
   bool serves_replica = false;      // A request of a replica is taking effect.
   bool serves_deletion = false;     // That request is a DELETE.
+  std::string client = {};          // This is the identity of that replica.
   bool denies_releases = false;     // An admission policy denies changes to pods.
   bool denies_gangs = false;        // The `intercept` forbids writes of Gangs.
   bool refusals_are_faults = true;  // They extend the lag.

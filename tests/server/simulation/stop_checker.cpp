@@ -107,7 +107,10 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     if (pods == 0 || evicted["reason"] != "Preempted") return;
     const std::string& message = text(evicted, {"message"});
     const Json& preemptor = server_.get("workloads", message.substr(message.rfind('/') + 1));
-    const bool is_outdated = !is_true(after, "Preempted") || is_true(preemptor, "QuotaReserved");
+    const bool is_deposed =
+        network_.client != text(server_.get("leases", "tessera"), {"spec", "holderIdentity"});
+    const bool is_outdated =
+        !is_true(after, "Preempted") || is_true(preemptor, "QuotaReserved") || is_deposed;
     if (is_outdated && network_.lag.is_raised()) return network_.pass(kLateWrite);
     check_preemption(name_of(after), {"Preempted", message, {}, network_.lag.horizon()});
   }
