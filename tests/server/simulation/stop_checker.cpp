@@ -72,11 +72,16 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
         stops(before) && stated.message.ends_with("(Repair)") &&
         text(status, {"message"}).ends_with("evicted for another gang");
     if (continues_displacement) return;
+    std::set<std::string> nodes = stops(before) ? stated.nodes : std::set<std::string>{};
+    for (const Json* held :
+         {&admission_of(after), &field(status, {"requeueState", "shed", "admission"})}) {
+      for (const RecordedSlot& slot : slots_of(*held)) nodes.insert(slot.node);
+    }
     stated = {text(status, {"reason"}),
               text(status, {"message"}),
               slots_of(admission_of(after)),
               stops(before) ? stated.horizon : network_.lag.horizon(),
-              slots_of(field(status, {"requeueState", "shed", "admission"})),
+              std::move(nodes),
               field(status, {"requeueState", "progress", "ran"}) == true,
               stops(before) ? stated.began : loop_.now()};
   } else if (resource == "pods" && is_running(before) && !is_running(after)) {
@@ -367,11 +372,10 @@ void StopChecker::check_need(const std::string& victim, const std::string& preem
                              const Statement& stated) {
   const std::set<std::string> nodes = promised_[preemptor].since(stated.horizon);
   // A Gang shows no promise if the victims end before it is written.
-  const auto is_promised = [&](const RecordedSlot& slot) {
-    return nodes.contains(slot.node) || admitted_[preemptor][slot.node] >= stated.horizon;
+  const auto is_promised = [&](const std::string& node) {
+    return nodes.contains(node) || admitted_[preemptor][node] >= stated.horizon;
   };
-  if (std::any_of(stated.slots.begin(), stated.slots.end(), is_promised) ||
-      std::any_of(stated.shed.begin(), stated.shed.end(), is_promised))
+  if (std::any_of(stated.nodes.begin(), stated.nodes.end(), is_promised))
     return network_.pass(kNodeNeeded);
   if (lacked_quota_[preemptor] >= stated.horizon) return network_.pass(kQuotaNeeded);
   const std::set<std::string> awaited =

@@ -23,8 +23,8 @@ class StopChecker {
   struct Statement {
     std::string reason, message;
     std::vector<RecordedSlot> slots;
-    std::int64_t horizon = kNever;        // The leader knew all that had happened before this time.
-    std::vector<RecordedSlot> shed = {};  // These are no longer among the `slots`.
+    std::int64_t horizon = kNever;     // The leader knew all that had happened before this time.
+    std::set<std::string> nodes = {};  // The gang has held these at some time of this stop.
     bool has_run = false;
     std::int64_t began = kNever;
     bool has_ended = false;  // The Gang no longer says this.
