@@ -550,12 +550,14 @@ class History : public Cluster {
     }
     run(45);  // Late requests arrive, and pauses end.
     run_short_pod();
-    for (int period = 0; period < kMostPeriods; ++period) {
+    int periods_of_lists = 0;  // A slow list can take a dozen periods by itself.
+    for (int period = 0; period < kMostPeriods + periods_of_lists; ++period) {
       while (workloads.is_any_backing_off()) run(kPeriodSeconds);
       const std::int64_t before = network.activity();
       run(kPeriodSeconds);
       const bool still_lists = network.lag.was_raised_since(loop.now() - kPeriodSeconds * kSecond);
       if (still_lists) run_short_pod();
+      if (still_lists && periods_of_lists < kMostPeriods) ++periods_of_lists;
       if (network.activity() != before || has_backoff() || still_lists) continue;
       Replica& leader = *current_.at(current_[0]->leads() ? 0 : 1);
       if (!leader.leads() || leader.engines() == 0) return checker.report(5, "no replica works");
