@@ -397,8 +397,10 @@ void StopChecker::await_preemptor(Preemption stop) {
   }
   const Json& victim = server_.get("workloads", stop.victim);
   // A Workload records no promise, so only its leader knows it.
-  if (stop.is_held && !victim.is_null() && !is_true(victim, "QuotaReserved") && term() != stop.term)
+  const bool victim_waits = !victim.is_null() && !is_true(victim, "QuotaReserved");
+  if (stop.is_held && (victim_waits || stop.victim_waited) && term() != stop.term)
     stop.is_forgotten = true;
+  stop.victim_waited = victim_waits;
   const bool may_be_unwritten = network_.lag.horizon() <= stop.time;
   stop.is_held = stop.is_held && (may_be_unwritten ||
                                   std::any_of(stop.preemptors.begin(), stop.preemptors.end(),

@@ -35,6 +35,7 @@ class StopChecker {
     std::int64_t time = 0, horizon = 0, term = 0;
     std::set<std::string> racks;           // The victim ran there.
     bool is_forgotten = false;             // A fault has cost a Workload of Kueue its promise.
+    bool victim_waited = false;            // It had no quota at the last check, a second ago.
     bool is_held = true;                   // The room may still be held for a preemptor.
     std::optional<Verdict> obstacle = {};  // It has come while the room was held.
     std::int64_t resumed = kNever;  // The preemptor's controller has backed off until this time.
