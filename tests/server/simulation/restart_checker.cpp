@@ -66,7 +66,8 @@ void RestartChecker::look() {
     const auto [known, is_new] = runs_.try_emplace(name_of(job));
     Run& run = known->second;
     // It may have run for a moment and restarted since its admission.
-    if (is_new && is_admitted(gang)) run.incomplete_time = loop_.now() - admitted_at_[name];
+    if (is_new && is_admitted(gang))
+      run.incomplete_time = run.backoff_time = loop_.now() - admitted_at_[name];
     run.stopped = running > 0 ? kStill : std::min(run.stopped, loop_.now());
     if (is_admitted(gang)) note_admitted(job, gang, run);
     check_return(job, gang, run);
