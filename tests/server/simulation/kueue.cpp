@@ -67,8 +67,11 @@ std::string Kueue::overbooking() {
   for (const auto& [name, each] : server_.all("workloads")) {
     if (!is_true(each, "QuotaReserved") || is_true(each, "Finished")) continue;
     const std::int64_t gpus = gpus_of(field(each, {"spec", "podSets", "template"}));
+    // A node that awaits its replacement holds no room, and the two writes come in any order.
+    const std::string& lost = text(each, {"status", "unhealthyNodes", "name"});
     for (const std::string& host : hosts_of(each)) {
-      if ((by_host[host] += gpus) > kGpusPerNode && !server_.get("nodes", host).is_null())
+      if (host != lost && (by_host[host] += gpus) > kGpusPerNode &&
+          !server_.get("nodes", host).is_null())
         return "node " + host;
     }
     by_queue[text(each, {"status", "admission", "clusterQueue"})] +=
