@@ -45,6 +45,7 @@ GangActors::GangActors(ActorPtr parent, Leadership shared, NodeOrdersFactory nod
   shared_.on_refused_eviction = std::bind_front(&GangActors::back_off_preemptors, this);
   shared_.can_stop_all_victims = std::bind_front(&GangActors::can_stop_all_victims, this);
   shared_.follow_other_victims = std::bind_front(&GangActors::follow_other_victims, this);
+  shared_.is_promise_uncertain = std::bind_front(&GangActors::is_promise_uncertain, this);
   shared_.idle = [this](const Name& name) {
     parent_->post([this, key = name.key()] {
       const auto found = running_.find(key);
@@ -113,6 +114,31 @@ VictimStep GangActors::follow_other_victims(const core::WorkloadState& victim) c
   return step;
 }
 
+bool GangActors::is_promise_uncertain(const core::WorkloadState& victim) const {
+  if (!victim.preempted) return false;
+  const std::string key = victim.workload->key(), &preemptor = victim.preempted->workload;
+  if (!shared_.awaited.contains({key, preemptor})) return false;
+  if (awaits_other_eviction(preemptor)) return true;
+  const auto promised = promised_.lower_bound({preemptor, ""});
+  if (promised == promised_.end() || promised->first != preemptor) return false;
+  const GangRecord* record = shared_.mirror.record(Name::of_key(promised->second));
+  return record == nullptr || !record->awaited.contains(key);
+}
+
+/// The preemptor's own victims are skipped, because there can be thousands of them.
+bool GangActors::awaits_other_eviction(const std::string& preemptor) const {
+  const auto can_be_cancelled = [&](const std::pair<std::string, std::string>& each) {
+    const auto gang = gangs_.find(each.second);
+    const auto actor = running_.find(each.second);
+    return gang != gangs_.end() && actor != running_.end() && !actor->second->has_stopped() &&
+           shared_.awaited.contains({gang->second->workload->key(), preemptor});
+  };
+  const auto own = victims_.lower_bound({preemptor, ""});
+  const auto later = victims_.lower_bound({preemptor + '\0', ""});
+  return std::any_of(victims_.begin(), own, can_be_cancelled) ||
+         std::any_of(later, victims_.end(), can_be_cancelled);
+}
+
 void GangActors::configure(const server::Basis& basis) {
   shared_.profile = *basis.settings->find_profile(basis.setup.profile);
   shared_.waits_for_ready = basis.settings->pods_ready.has_value();
@@ -125,12 +151,14 @@ void GangActors::count_gang(const live::GangPtr& gang, bool comes) {
   };
   if (gang && gang->admission)
     count(shared_.priorities, std::pair(gang->cluster_queue, gang->workload->priority));
+  if (gang && !gang->stored && gang->preempted && (gang->evicting || gang->shed))
+    count(victims_, std::pair(gang->preempted->workload, record_name(*gang->workload).key()));
   if (!gang || gang->deactivated || (!gang->waits() && !(gang->promise && gang->promise->grows)))
     return;
   count(shared_.queued, gang->workload->key());
   if (!gang->promise) return;
   if (!gang->stored)
-    count(shared_.promised, std::pair(gang->workload->key(), record_name(*gang->workload).key()));
+    count(promised_, std::pair(gang->workload->key(), record_name(*gang->workload).key()));
   for (const std::string& victim : gang->promise->waits_for)
     count(shared_.awaited, std::pair(victim, gang->workload->key()));
 }

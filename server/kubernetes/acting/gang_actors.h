@@ -41,6 +41,8 @@ class GangActors {
   void back_off_preemptors(const core::WorkloadState& victim);
   bool can_stop_all_victims(const core::WorkloadState& victim) const;
   VictimStep follow_other_victims(const core::WorkloadState& victim) const;
+  bool is_promise_uncertain(const core::WorkloadState& victim) const;
+  bool awaits_other_eviction(const std::string& preemptor) const;
   bool have_same_preemptor(const core::WorkloadState& victim,
                            const core::WorkloadState& other) const;
   void follow(const std::string& key, bool inherited = false);
@@ -57,6 +59,8 @@ class GangActors {
   /// These are the keys of the victims that a budget may refuse, and of the gangs that cannot be
   /// stopped for now.
   std::set<std::string> guarded_;
+  /// Each pair has the key of a preemptor, and that of its Gang or of a victim's Gang.
+  std::multiset<std::pair<std::string, std::string>> promised_, victims_;
 };
 
 }  // namespace tessera::kubernetes

@@ -50,13 +50,14 @@ struct Leadership {
   /// A victim waits for the others of its preemptor that a budget may refuse, and is cancelled if
   /// one of those cannot be stopped.
   std::function<VictimStep(const core::WorkloadState&)> follow_other_victims = {};
+  /// Returns true if the promise that awaits the victim is not recorded yet, or counts on another
+  /// preemptor's eviction that can still be cancelled.
+  std::function<bool(const core::WorkloadState&)> is_promise_uncertain = {};
   std::uint64_t leads_from = 0;  // This is the Mirror::tick() at which it began to lead.
   std::map<std::string, GangActor*> blocked = {};    // They wait for room on a node.
   std::unordered_multiset<std::string> queued = {};  // These are the keys of the queued gangs.
   /// Each pair has the keys of a victim and of a gang that waits for it.
   std::multiset<std::pair<std::string, std::string>> awaited = {};
-  /// Each pair has the key of a gang that has a promise, and the key of its Gang.
-  std::multiset<std::pair<std::string, std::string>> promised = {};
   /// Each pair has the queue and the priority of an admitted gang.
   std::multiset<std::pair<std::string, std::int64_t>> priorities = {};
 
@@ -75,16 +76,6 @@ struct Leadership {
     if (victim.preempted) return awaited.contains({key, victim.preempted->workload});
     const auto any = awaited.lower_bound({key, ""});
     return any != awaited.end() && any->first == key;
-  }
-
-  /// Returns true if the victim's preemptor has a promise that its Gang does not show yet.
-  bool has_unrecorded_promise(const core::WorkloadState& victim) const {
-    const std::string key = victim.workload->key();
-    if (!victim.preempted || !awaited.contains({key, victim.preempted->workload})) return false;
-    const auto preemptor = promised.lower_bound({victim.preempted->workload, ""});
-    if (preemptor == promised.end() || preemptor->first != victim.preempted->workload) return false;
-    const GangRecord* record = mirror.record(Name::of_key(preemptor->second));
-    return record == nullptr || !record->awaited.contains(key);
   }
 };
 

@@ -5,7 +5,9 @@
 // - The pods are being listed again. The scheduler has then chosen the victim on outdated pods, so
 //   the eviction is cancelled after the list, and the preemptor searches again.
 // - The preemptor's Gang does not show the promise yet, so a new leader would not hold the room.
-//   This wait ends after kubernetes.bindTimeout, because the write may be denied for good.
+//   Or the promise counts on an eviction for another gang, which is cancelled if that gang leaves.
+//   This wait ends after kubernetes.bindTimeout, because the write may be denied for good, and two
+//   promises may count on each other's victims.
 // - A disruption budget may still refuse another victim of the same preemptor.
 #pragma once
 
@@ -28,7 +30,7 @@ class VictimTurn {
     if (state_ == State::kAwaitsList) return VictimStep::kCancel;
     const std::int64_t now = shared.runtime.now();
     if (!waits_until_) waits_until_ = now + shared.settings.bind_timeout;
-    if (now < *waits_until_ && shared.has_unrecorded_promise(victim)) return VictimStep::kWait;
+    if (now < *waits_until_ && shared.is_promise_uncertain(victim)) return VictimStep::kWait;
     const VictimStep step = shared.follow_other_victims(victim);
     if (step == VictimStep::kStop) state_ = State::kBegun;
     return step;

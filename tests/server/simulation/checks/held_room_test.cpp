@@ -216,5 +216,24 @@ TEST_F(HeldRoom, APreemptorWaitsForItsPromiseInsteadOfANodeThatItAvoids) {
   EXPECT_THAT(nodes("urgent"), ElementsAre("r-1", "r-2", "r-3"));
 }
 
+TEST_F(HeldRoom, VictimsWaitForTheEvictionOfAnotherPreemptorThatMayBeCancelled) {
+  add_stateful_set({"first", 2});
+  serve();
+  run(10);
+  add_stateful_set({"second", 2});
+  run(10);
+  refuse({"/pods/second-", "/eviction"}, 500);
+  add_job({"early", 1, Way::kGate, "a", kGpusPerNode, "high"});
+  run(3);
+  ASSERT_THAT(says("second"), StartsWith("Evicting Preempted"));
+  add_job(urgent(3));
+  run(3);
+  ASSERT_THAT(says("first"), StartsWith("Evicting Preempted"));
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction 201")));
+  allow_all();
+  run(30);
+  EXPECT_THAT(running("urgent"), SizeIs(3));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
