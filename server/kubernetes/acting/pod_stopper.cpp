@@ -155,8 +155,8 @@ Directive PodStopper::stop(const core::WorkloadState& gang, std::vector<const Po
     if (gang.evicting) return out;
     if (gang.workload->is_made_of_pods()) {
       out.order->facts.emplace(gang.facts).awaits_pods = true;  // Nothing may create them again.
-    } else if (slots_.facts().finished != gang.facts.finished) {
-      // Until the next report, it still asks for the slots that it has just lost.
+    } else {
+      // It asks for the lost slots again, and only the next report says whether pods need them.
       out.order->facts.emplace(gang.facts).never_preempts = true;
     }
     return out;

@@ -483,5 +483,22 @@ TEST_F(Victims, AJobThatIsScaledDownWhileItShedsPodsDoesNotPreemptForItsOldSize)
   EXPECT_THAT(events("low"), Not(HasSubstr("Preempted")));
 }
 
+TEST_F(Victims, AJobThatHasShedEmptySlotsDoesNotPreemptToGetThemBack) {
+  add_queue("a", 0, true);
+  add_queue("b", 16, true);
+  serve();
+  add_job({"low", 1});
+  run(5);
+  workloads.limit_pods("urgent", 1);
+  JobSpec elastic = urgent(3, Way::kSuspend);
+  elastic.minimum = 2;
+  add_job(elastic);
+  run(5);
+  add_job({"owner", 1, Way::kGate, "b"});
+  run(10);
+  EXPECT_THAT(running("owner"), SizeIs(1));
+  EXPECT_THAT(events("low"), Not(HasSubstr("Preempted")));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
