@@ -36,6 +36,7 @@ class SequentialPlan {
 
   Plan run(CycleNumber cycle, std::size_t most) {
     plan_promised(*context_, *windows_, preemptor_, builder_);
+    ends_ = builder_.placed() > 0 && evicts_damaged_gang();
     if (backfill_ != nullptr) backfill_->begin(*context_);
     offer_heads();
     // The order by past use is that of one time.
@@ -68,6 +69,15 @@ class SequentialPlan {
   };
   PlanHead head(std::size_t window, std::size_t item) const {
     return {window, item, (*windows_)[window].items[item].order()};
+  }
+
+  /// Such a victim has given up the nodes that it held. If its preemptor has started on one of
+  /// them, it is spared, and must hold the others again before a waiting gang gets them.
+  bool evicts_damaged_gang() {
+    const std::set<GangId>& victims = preemptor_.claimed();
+    return std::any_of(victims.begin(), victims.end(), [&](GangId gang) {
+      return context_->worlds->live().at(gang).admission->has_open_slots();
+    });
   }
 
   std::int64_t time_of_order() const {

@@ -306,5 +306,20 @@ TEST_F(Repair, ARejectedPodKeepsItsNodeIfThereIsNoSpare) {
   expect_repaired("train", 4);
 }
 
+TEST_F(Repair, AGangThatIsSparedByAReclaimKeepsItsOtherHeldNodes) {
+  add_queue("a", 0, true);
+  add_queue("b", 400, true);
+  add_job(urgent(4));
+  serve();
+  set_gpus({"r-0", "r-1", "r-2"}, 0);
+  add_job({"small", 1});
+  set_gpus({"r-0", "r-1"}, kGpusPerNode);
+  add_job({"owner", 1, Way::kGate, "b"});
+  run(5);
+  EXPECT_THAT(running("owner"), SizeIs(1));
+  EXPECT_THAT(says("urgent"), StartsWith("Admitted NodeHealth"));
+  EXPECT_THAT(running("small"), IsEmpty());
+}
+
 }  // namespace
 }  // namespace tessera::simulation
