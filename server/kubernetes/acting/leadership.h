@@ -72,8 +72,12 @@ struct Leadership {
   /// unknown. Without `preemption.hold`, a preemptor has no promise that names its victims.
   bool is_awaited(const core::WorkloadState& victim) const {
     if (!profile.hold) return !victim.preempted || queued.contains(victim.preempted->workload);
+    if (!victim.preempted) return is_in_a_promise(victim);
+    return awaited.contains({victim.workload->key(), victim.preempted->workload});
+  }
+
+  bool is_in_a_promise(const core::WorkloadState& victim) const {
     const std::string key = victim.workload->key();
-    if (victim.preempted) return awaited.contains({key, victim.preempted->workload});
     const auto any = awaited.lower_bound({key, ""});
     return any != awaited.end() && any->first == key;
   }

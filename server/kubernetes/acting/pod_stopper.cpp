@@ -110,11 +110,12 @@ Directive PodStopper::cancellation(const core::WorkloadState& gang, bool was_blo
   // The scheduler may choose the gang again at once.
   turn_ = {};
   if (!was_blocked) progress_.since(Wait::kStop) = 0;
+  const bool breaks_other_promise = !shared_.is_awaited(gang) && shared_.is_in_a_promise(gang);
   if (was_blocked) {
     spared_until_ =
         calls_.now() + doubled(4 * shared_.settings.bind_timeout,
                                count_refusal(blocked_evictions_, spared_until_, calls_.now()));
-  } else if (is_kept_by_budget(mirror_, gang)) {
+  } else if (is_kept_by_budget(mirror_, gang) || breaks_other_promise) {
     spared_until_ = calls_.now() + 5 * kSecond;  // The other victims see this, and are spared too.
   }
   if (calls_.now() < spared_until_) order.facts->protection = core::Protection::kFull;

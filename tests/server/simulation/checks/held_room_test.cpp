@@ -222,15 +222,16 @@ TEST_F(HeldRoom, VictimsWaitForTheEvictionOfAnotherPreemptorThatMayBeCancelled) 
   run(10);
   add_stateful_set({"second", 2});
   run(10);
-  refuse({"/pods/second-", "/eviction"}, 500);
+  refuse({"create ", "/gangs", R"("name":"job-early)"}, 503);
   add_job({"early", 1, Way::kGate, "a", kGpusPerNode, "high"});
   run(3);
   ASSERT_THAT(says("second"), StartsWith("Evicting Preempted"));
   add_job(urgent(3));
   run(3);
   ASSERT_THAT(says("first"), StartsWith("Evicting Preempted"));
-  EXPECT_THAT(network.log, Not(HasSubstr("/eviction 201")));
-  allow_all();
+  server.erase("jobs", "early");
+  run(3);
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction")));
   run(30);
   EXPECT_THAT(running("urgent"), SizeIs(3));
 }
