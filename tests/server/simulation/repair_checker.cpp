@@ -195,10 +195,11 @@ void RepairChecker::check_passed_over(const std::string& node, const Json& damag
   if (preempted_at_.contains(node) && preempted_at_[node] >= network_.loop.now() - Lag::kUsual)
     return network_.pass(kFreedForPreemptor);
   // After maxWait, a gang that keeps running takes nodes only for pods that exist.
-  const bool has_new_pod =
+  const bool lacked_pod =
       network_.loop.now() - since >= kMaxWait &&
-      past_.workload(app_of_gang(damaged)).created_pod >= network_.lag.horizon();
-  if (since >= network_.lag.horizon() || has_new_pod) return network_.pass(kOpenedLately);
+      (past_.workload(app_of_gang(damaged)).created_pod >= network_.lag.horizon() ||
+       pods_of_open_slots(damaged).empty());
+  if (since >= network_.lag.horizon() || lacked_pod) return network_.pass(kOpenedLately);
   await_record(name_of(damaged), since, rack, violation);
 }
 
