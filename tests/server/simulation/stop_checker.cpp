@@ -317,7 +317,10 @@ void StopChecker::follow_up(const Preemption& stop, const Statement& stated) {
   if (network_.serves_deletion) budget_ignored_at_[stop.preemptors[0]] = stop.time;
   if (!stated.slots.empty())
     loop_.after(Lag::kUsual, [=, this] { check_need(stop.victim, stop.preemptors[0], stated); });
-  await_preemptor(stop);
+  // The request for this pod may have been on its way when the preemptor started elsewhere.
+  const bool has_just_started =
+      !stated.slots.empty() && own.started_pod >= std::max(stated.began, stop.time - Lag::kUsual);
+  has_just_started ? network_.pass(kPreemptorStarts) : await_preemptor(stop);
 }
 
 /// The admission of a Workload is written only after Kueue's refusal, and a fault delays it too. It
