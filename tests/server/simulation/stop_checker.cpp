@@ -51,39 +51,43 @@ StopChecker::StopChecker(Network& network, Workloads& workloads, ClusterPast& pa
   server_.observe(std::bind_front(&StopChecker::follow, this));
 }
 
+void StopChecker::follow_gang(const Json& before, const Json& after) {
+  const Json& status = field(after, {"status"});
+  note_promise(after);
+  if (awaits_victims(after) || admission_of(before) != admission_of(after)) note_lacking_quota();
+  const auto stops = [](const Json& gang) {
+    return text(gang, {"status", "phase"}) == "Evicting" ||
+           !field(gang, {"status", "requeueState", "shed"}).is_null();
+  };
+  if (const auto old = statements_.find(owner_of(before)); old != statements_.end())
+    old->second.has_ended = !stops(after);
+  if (!stops(after)) return;
+  Statement& stated = statements_[owner_of(after)];
+  // A new leader continues the eviction, but does not know for which gang it is.
+  const bool continues_displacement =
+      stops(before) && stated.message.ends_with("(Repair)") &&
+      text(status, {"message"}).ends_with("evicted for another gang");
+  if (continues_displacement) return;
+  std::set<std::string> nodes = stops(before) ? stated.nodes : std::set<std::string>{};
+  for (const Json* held :
+       {&admission_of(after), &field(status, {"requeueState", "shed", "admission"})}) {
+    for (const RecordedSlot& slot : slots_of(*held)) nodes.insert(slot.node);
+  }
+  stated = {text(status, {"reason"}),
+            text(status, {"message"}),
+            slots_of(admission_of(after)),
+            stops(before) ? stated.horizon : network_.lag.horizon(),
+            std::move(nodes),
+            field(status, {"requeueState", "progress", "ran"}) == true,
+            stops(before) ? stated.began : loop_.now()};
+}
+
 void StopChecker::follow(const std::string& resource, const Json& before, const Json& after) {
   // An earlier pod of that name may have had a Gang of its own.
   if (resource == "pods" && before.is_null()) statements_.erase(name_of(after));
   if (!network_.serves_replica || is_idle_check(before)) return;
   if (resource == "gangs") {
-    const Json& status = field(after, {"status"});
-    note_promise(after);
-    if (awaits_victims(after) || admission_of(before) != admission_of(after)) note_lacking_quota();
-    const auto stops = [](const Json& gang) {
-      return text(gang, {"status", "phase"}) == "Evicting" ||
-             !field(gang, {"status", "requeueState", "shed"}).is_null();
-    };
-    if (const auto old = statements_.find(owner_of(before)); old != statements_.end())
-      old->second.has_ended = !stops(after);
-    if (!stops(after)) return;
-    Statement& stated = statements_[owner_of(after)];
-    // A new leader continues the eviction, but does not know for which gang it is.
-    const bool continues_displacement =
-        stops(before) && stated.message.ends_with("(Repair)") &&
-        text(status, {"message"}).ends_with("evicted for another gang");
-    if (continues_displacement) return;
-    std::set<std::string> nodes = stops(before) ? stated.nodes : std::set<std::string>{};
-    for (const Json* held :
-         {&admission_of(after), &field(status, {"requeueState", "shed", "admission"})}) {
-      for (const RecordedSlot& slot : slots_of(*held)) nodes.insert(slot.node);
-    }
-    stated = {text(status, {"reason"}),
-              text(status, {"message"}),
-              slots_of(admission_of(after)),
-              stops(before) ? stated.horizon : network_.lag.horizon(),
-              std::move(nodes),
-              field(status, {"requeueState", "progress", "ran"}) == true,
-              stops(before) ? stated.began : loop_.now()};
+    follow_gang(before, after);
   } else if (resource == "pods" && is_running(before) && !is_running(after)) {
     ++network_.findings.stopped_pods;
     if (!leaf_of(before).empty() && statements_[app_of(before)].reason == "Shrinking")

@@ -43,6 +43,7 @@ class StopChecker {
   };
 
   void follow(const std::string& resource, const Json& before, const Json& after);
+  void follow_gang(const Json& before, const Json& after);
   void check_stop(const std::string& name, const Statement& stated);
   void check_broken_replica(const Json& pod);
   /// Returns how long the gang must have been below its minimum.
