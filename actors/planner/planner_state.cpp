@@ -30,6 +30,18 @@ std::set<std::string> promised_keys(const PreemptionState* state) {
   return keys;
 }
 
+bool offers_unrepaired_gang(const std::vector<Window>& windows, const RepairPlan& repairs) {
+  std::set<GangId> unrepaired;
+  for (const Replacement& each : repairs.replacements) {
+    if (each.result == Replacement::Result::kFailed) unrepaired.insert(each.gang);
+  }
+  const auto offers_one = [&](const Window& window) {
+    return std::any_of(window.items.begin(), window.items.end(),
+                       [&](const WindowItem& item) { return unrepaired.contains(item.gang); });
+  };
+  return !unrepaired.empty() && std::any_of(windows.begin(), windows.end(), offers_one);
+}
+
 }  // namespace
 
 PlannerState::Model::Model(std::shared_ptr<const Definitions> from, const EngineOptions& options,
@@ -204,8 +216,11 @@ PlanReply PlannerState::step(const PlanRequest& request) {
     lay_out_shards();
     reply.owners = make_owners();
   }
-  // Only the next plan knows that the victims of open slots are being evicted.
-  reply.plan = reply.helped.empty() && !repairs.has_victims()
+  // Only the next plan knows that the victims of open slots are being evicted, and whether a gang
+  // whose repair has failed is evicted or may grow.
+  const bool awaits_evictions =
+      repairs.has_victims() || offers_unrepaired_gang(request.windows, repairs);
+  reply.plan = reply.helped.empty() && !awaits_evictions
                    ? plan(request)
                    : PlanBuilder(context(), request.windows).finish(request.cycle, INT64_MAX);
   if (!options_.profile.hold) worlds().current().end_promises();

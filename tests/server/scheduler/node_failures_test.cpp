@@ -290,6 +290,25 @@ TEST_P(ElasticGangs, APodThatJoinsAnAdmittedPodGroupGetsANode) {
   EXPECT_EQ(nodes("podgroup-g"), "n0 n1 n2 ");
 }
 
+TEST_P(ElasticGangs, DoNotGrowInTheCycleThatEvictsThemForALostNode) {
+  const auto with_one_gpu = [](std::string yaml) {
+    return yaml.replace(yaml.find("gpu: 4"), 6, "gpu: 1");
+  };
+  write(job_yaml("a", 4) + job_yaml("b", 3));
+  write(kai_queue_yaml(99) + pod_group_yaml("g", 1) + member_yaml("g", 0) +
+        with_one_gpu(member_yaml("g", 1)));
+  ASSERT_EQ(nodes("podgroup-g"), "n7 ");
+  events.clear();
+  settles = acknowledges_evicts = false;
+  remove(node_yaml(7));
+  write(with_one_gpu(node_yaml(8)) + with_one_gpu(node_yaml(9)) +
+        with_one_gpu(job_yaml("small", 1)));
+  settle();
+  EXPECT_EQ(effects(), "evict admit ");
+  EXPECT_EQ(gang("podgroup-g")->admission->pods(), 1);
+  EXPECT_NE(nodes("job-small"), "");
+}
+
 struct SecondPass : Racks {
   SecondPass() {
     write(
