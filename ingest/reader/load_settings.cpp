@@ -43,8 +43,15 @@ LoadedSettings load_settings(const std::string& path) {
   if (chosen.empty() && std::filesystem::exists(kSystemFile, ignored)) chosen = kSystemFile;
   if (chosen.empty()) return {built_in_settings(), {}};
   SettingsReader reader(chosen);
-  reader::read_path(chosen, {}, reader);
-  return std::move(reader).finish();
+  const std::size_t files = reader::read_path(chosen, {}, reader);
+  LoadedSettings loaded = std::move(reader).finish();
+  if (files == 0 && std::filesystem::is_directory(chosen, ignored)) {
+    loaded.warnings.push_back({ErrorCode::kInvalidInput,
+                               std::string("this folder holds no file that is read (") +
+                                   reader::kFileNames + "), so the built-in settings apply",
+                               {chosen, 0, 0, "", ""}});
+  }
+  return loaded;
 }
 
 std::vector<Error> read_document(const std::string& file, const ReadRoot& read,

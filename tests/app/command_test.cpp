@@ -239,6 +239,20 @@ Answer with_silent_stdin(const std::string& script) {
                   scratch.path("pipe")});
 }
 
+TEST(Input, AConfigurationFolderWithoutAFileThatIsReadGetsAWarning) {
+  const Scratch scratch;
+  scratch.file("config", "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\n");
+  const std::string folder = scratch.path(".");
+  const Answer without = tessera({"validate", "-C", kNodes, "--config", folder});
+  EXPECT_EQ(without.exit, 0);
+  EXPECT_THAT(without.err, HasSubstr(folder + ": this folder holds no file that is read (.yaml,"));
+
+  scratch.file("config.yaml", "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\n");
+  const Answer with = tessera({"validate", "-C", kNodes, "--config", folder});
+  EXPECT_EQ(with.exit, 0);
+  EXPECT_THAT(with.err, testing::Not(HasSubstr("holds no file")));
+}
+
 TEST(Input, AFolderWithoutAFileThatIsReadIsNoted) {
   const Scratch scratch;
   scratch.file("notes.txt", "nothing to read");
