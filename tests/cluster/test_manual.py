@@ -270,7 +270,7 @@ class Live(ManualCase, ClusterCase):
 
     def test_a_standalone_server_mirrors_the_nodes(self):
         self.shell.env["TESSERA_SERVER"] = f"127.0.0.1:{self.shell.port}"
-        self.background("tessera serve --data-dir /tmp/tessera &", self.on_our_port())
+        self.background("tessera serve --data-dir /tmp/tessera 2>", self.on_our_port())
         self.await_server()
         pipeline = self.background("kubectl get nodes -w")
         self.until("three nodes", lambda: len(self.items("tessera get nodes")) == 3)
