@@ -31,6 +31,7 @@ class GangActor {
   void note_budget_count();
   void note_pod(const Pod& pod);
   void note_node(topology::Symbol host);
+  bool has_begun_to_stop() const { return supervisor_.stopper().has_begun(); }
   bool has_stopped() const { return supervisor_.stopper().has_stopped(); }
   /// The eviction of one of its victims was refused.
   void back_off() { order(supervisor_.back_off(*gang_)); }

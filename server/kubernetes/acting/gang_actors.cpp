@@ -11,18 +11,23 @@ Name actor_name(const Name& workload) {
   return {workload.namespace_name, "workload/" + workload.name};
 }
 
+/// Returns the budgets that can refuse the victim's eviction for good.
+std::vector<core::BudgetUse> enforced_budgets(const Mirror& mirror,
+                                              const core::WorkloadState& victim) {
+  std::vector<core::BudgetUse> budgets = budgets_of(mirror, victim);
+  const bool is_reclaimed = victim.preempted && core::reclaims_quota(victim.preempted->reason);
+  std::erase_if(budgets, [&](const core::BudgetUse& each) {
+    return each.can_suspend || (is_reclaimed && each.yields_to_reclaim);
+  });
+  return budgets;
+}
+
 /// Returns true if the gang is a victim whose eviction a disruption budget can refuse for good.
 /// The scheduler may not know of that budget yet.
 bool may_be_refused(const Mirror& mirror, const core::WorkloadState& gang) {
   const bool is_victim = gang.evicting ? gang.eviction == core::EvictionReason::kPreempted
                                        : gang.shed && gang.preempted;
-  if (!is_victim) return false;
-  const std::vector<core::BudgetUse> budgets = budgets_of(mirror, gang);
-  const bool is_reclaimed = gang.preempted && core::reclaims_quota(gang.preempted->reason);
-  const auto can_refuse = [&](const core::BudgetUse& each) {
-    return !each.can_suspend && !(is_reclaimed && each.yields_to_reclaim);
-  };
-  return std::any_of(budgets.begin(), budgets.end(), can_refuse);
+  return is_victim && !enforced_budgets(mirror, gang).empty();
 }
 
 bool cannot_be_stopped(const core::WorkloadState& gang) {
@@ -44,6 +49,7 @@ GangActors::GangActors(ActorPtr parent, Leadership shared, NodeOrdersFactory nod
   };
   shared_.on_refused_eviction = std::bind_front(&GangActors::back_off_preemptors, this);
   shared_.can_stop_all_victims = std::bind_front(&GangActors::can_stop_all_victims, this);
+  shared_.would_begin_in_vain = std::bind_front(&GangActors::would_begin_in_vain, this);
   shared_.follow_other_victims = std::bind_front(&GangActors::follow_other_victims, this);
   shared_.is_promise_uncertain = std::bind_front(&GangActors::is_promise_uncertain, this);
   shared_.idle = [this](const Name& name) {
@@ -72,13 +78,26 @@ bool GangActors::can_stop_all_victims(const core::WorkloadState& victim) const {
     const bool has_same_preemptor = gang->evicting && gang->preempted &&
                                     gang->preempted->workload == victim.preempted->workload;
     if (!has_same_preemptor) continue;
-    for (core::BudgetUse& use : budgets_of(shared_.mirror, *gang)) {
-      if (use.can_suspend) continue;
+    for (core::BudgetUse& use : enforced_budgets(shared_.mirror, *gang)) {
       use.pods = pods[use.name] += use.pods;
       if (forbids_stop(shared_.mirror, use)) return false;
     }
   }
   return true;
+}
+
+/// Only the first victim asks the budgets. Later, a budget may already count an eviction whose pod
+/// still seems to run.
+bool GangActors::would_begin_in_vain(const core::WorkloadState& victim) const {
+  if (!victim.preempted || !may_be_refused(shared_.mirror, victim)) return false;
+  const std::string& preemptor = victim.preempted->workload;
+  const auto has_begun = [&](const std::pair<std::string, std::string>& each) {
+    const auto actor = running_.find(each.second);
+    return actor != running_.end() && actor->second->has_begun_to_stop();
+  };
+  return std::none_of(victims_.lower_bound({preemptor, ""}),
+                      victims_.lower_bound({preemptor + '\0', ""}), has_begun) &&
+         !can_stop_all_victims(victim);
 }
 
 /// After a failover, only the promises say for whom a gang is evicted.

@@ -40,6 +40,7 @@ class GangActors {
  private:
   void back_off_preemptors(const core::WorkloadState& victim);
   bool can_stop_all_victims(const core::WorkloadState& victim) const;
+  bool would_begin_in_vain(const core::WorkloadState& victim) const;
   VictimStep follow_other_victims(const core::WorkloadState& victim) const;
   bool is_promise_uncertain(const core::WorkloadState& victim) const;
   bool awaits_other_eviction(const std::string& preemptor) const;

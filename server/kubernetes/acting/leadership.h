@@ -47,6 +47,8 @@ struct Leadership {
   std::function<void(const core::WorkloadState&)> on_refused_eviction = {};
   /// Returns true if the disruption budgets allow stopping all victims of that victim's preemptor.
   std::function<bool(const core::WorkloadState&)> can_stop_all_victims = {};
+  /// Returns true if the budgets do not allow that, and none of those victims has begun to stop.
+  std::function<bool(const core::WorkloadState&)> would_begin_in_vain = {};
   /// A victim waits for the others of its preemptor that a budget may refuse, and is cancelled if
   /// one of those cannot be stopped.
   std::function<VictimStep(const core::WorkloadState&)> follow_other_victims = {};

@@ -107,6 +107,7 @@ std::optional<core::GangOrder> PodStopper::keep_used_slots(const core::WorkloadS
 Directive PodStopper::cancellation(const core::WorkloadState& gang, bool was_blocked) {
   core::GangOrder order = order_to(What::kCancel);
   order.facts.emplace(gang.facts).budgets = budgets_of(mirror_, gang);
+  const bool exceeds_budget = turn_.exceeds_budget() || is_kept_by_budget(mirror_, gang);
   // The scheduler may choose the gang again at once.
   turn_ = {};
   if (!was_blocked) progress_.since(Wait::kStop) = 0;
@@ -115,7 +116,7 @@ Directive PodStopper::cancellation(const core::WorkloadState& gang, bool was_blo
     spared_until_ =
         calls_.now() + doubled(4 * shared_.settings.bind_timeout,
                                count_refusal(blocked_evictions_, spared_until_, calls_.now()));
-  } else if (is_kept_by_budget(mirror_, gang) || breaks_other_promise) {
+  } else if (exceeds_budget || breaks_other_promise) {
     spared_until_ = calls_.now() + 5 * kSecond;  // The other victims see this, and are spared too.
   }
   if (calls_.now() < spared_until_) order.facts->protection = core::Protection::kFull;
@@ -125,7 +126,7 @@ Directive PodStopper::cancellation(const core::WorkloadState& gang, bool was_blo
 VictimStep PodStopper::step_of_victim(const core::WorkloadState& gang,
                                       const core::StopCondition& condition) {
   const bool may_be_spared = is_victim(gang) && condition.stops && condition.stop_is_needed &&
-                             !condition.stop_is_requested && progress_.since(Wait::kStop) == 0;
+                             !condition.stop_is_requested && !has_begun();
   if (!may_be_spared) return VictimStep::kStop;
   return is_kept_by_budget(mirror_, gang) ? VictimStep::kCancel : turn_.next(shared_, gang);
 }

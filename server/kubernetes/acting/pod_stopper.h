@@ -40,6 +40,7 @@ class PodStopper {
                          : gang.shed && (gang.preempted || has_inherited_preemption_);
   }
 
+  bool has_begun() const { return progress_.since(core::Wait::kStop) != 0; }
   /// Returns true if the stop of the pods that it loses can no longer be refused.
   bool has_stopped() const { return stopped_at_ != 0; }
   /// Until this steady time the gang is no victim, because its last eviction was blocked.

@@ -8,7 +8,8 @@
 //   Or the promise counts on an eviction for another gang, which is cancelled if that gang leaves.
 //   This wait ends after kubernetes.bindTimeout, because the write may be denied for good, and two
 //   promises may count on each other's victims.
-// - A disruption budget may still refuse another victim of the same preemptor.
+// - A disruption budget may still refuse another victim of the same preemptor. If the budgets
+//   have ceased to allow all of its victims together, the eviction is cancelled.
 #pragma once
 
 #include "server/kubernetes/acting/leadership.h"
@@ -32,12 +33,15 @@ class VictimTurn {
     if (!waits_until_) waits_until_ = now + shared.settings.bind_timeout;
     if (now < *waits_until_ && shared.is_promise_uncertain(victim)) return VictimStep::kWait;
     const VictimStep step = shared.follow_other_victims(victim);
-    if (step == VictimStep::kStop) state_ = State::kBegun;
-    return step;
+    if (step != VictimStep::kStop) return step;
+    state_ = shared.would_begin_in_vain(victim) ? State::kExceedsBudget : State::kBegun;
+    return exceeds_budget() ? VictimStep::kCancel : VictimStep::kStop;
   }
 
+  bool exceeds_budget() const { return state_ == State::kExceedsBudget; }
+
  private:
-  enum class State : std::uint8_t { kNew, kAwaitsList, kBegun };
+  enum class State : std::uint8_t { kNew, kAwaitsList, kExceedsBudget, kBegun };
   State state_ = State::kNew;
   std::optional<std::int64_t> waits_until_;  // This is a steady time.
 };

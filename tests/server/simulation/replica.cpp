@@ -48,6 +48,7 @@ void plant(PlantedBug bug, server::Commit& commit) {
       const auto as_reported = std::make_shared<core::WorkloadState>(*after);
       for (core::BudgetUse& each : as_reported->facts.budgets)
         each.name.resize(each.name.find(' '));
+      as_reported->preempted.reset();  // The connector would count one preemptor's victims again.
       after = as_reported;
     }
     if (bug != PlantedBug::kNoReason || !after || after->reason != core::Reason::kQuota) continue;

@@ -221,6 +221,23 @@ TEST_F(Victims, NoneIsStoppedIfABudgetArrivesWhileThePreemptionIsDecided) {
   EXPECT_THAT(says("urgent"), HasSubstr("the disruption budget ml/web does not allow"));
 }
 
+TEST_F(Victims, NoneIsStoppedIfABudgetShrinksToSomeOfThemWhileThePreemptionIsDecided) {
+  ReplicaOptions options;
+  options.least_commit_time = 500 * kMillisecond;
+  serve(options);
+  const auto pods = start_web(4, 2);
+  add_job(urgent(2, Way::kSuspend));
+  loop.run_for(300 * kMillisecond);
+  workloads.add_budget("web", 1);
+  run(20);
+  EXPECT_EQ(running("web"), pods);
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction")));
+  EXPECT_THAT(says("urgent"), HasSubstr("the disruption budget ml/web does not allow"));
+  workloads.add_budget("web", 2);
+  run(25);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
+}
+
 TEST_F(Victims, ASuspendedJobOnTaintedNodesReclaimsAlthoughItsFirstFlavorHasNoGpus) {
   add_queue("a", 16, true);
   add_queue("b", 0, true);
