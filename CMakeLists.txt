@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(tessera VERSION 0.10.0 LANGUAGES CXX)
 
 option(TESSERA_TESTS "Build the tests" ON)
@@ -9,23 +9,45 @@ option(TESSERA_FUZZ "Build the fuzz targets (clang only)" OFF)
 set(TESSERA_SANITIZE "" CACHE STRING "Sanitizers, e.g. address,undefined")
 option(TESSERA_SANITIZE_LIGHTLY "Build for the sanitizers in half the time (clang only)" OFF)
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/actors/cmake)
+
+# conda-forge's cross compiler is one release behind its native compiler.
+set(oldest_gcc 16)
+if(CMAKE_CROSSCOMPILING)
+  set(oldest_gcc 15)
+endif()
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS oldest_gcc)
+  message(FATAL_ERROR "Tessera needs GCC ${oldest_gcc}, and ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}. "
+    "Remove ${CMAKE_BINARY_DIR} and run make, which finds or installs a newer one.")
+endif()
+
+# Debian's own C++ runtime is too old. Programs use the one of GCC, even if clang compiles them.
+set(gcc ${CMAKE_CXX_COMPILER})
+if(NOT CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  set(gcc g++)
+  execute_process(COMMAND ${gcc} -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
+  cmake_path(GET libgcc PARENT_PATH gcc_folder)
+  add_compile_options(--gcc-install-dir=${gcc_folder})
+  add_link_options(--gcc-install-dir=${gcc_folder})
+endif()
+execute_process(COMMAND ${gcc} -print-file-name=libstdc++.so.6 OUTPUT_VARIABLE libstdcxx OUTPUT_STRIP_TRAILING_WHITESPACE
+  COMMAND_ERROR_IS_FATAL ANY)
+file(REAL_PATH ${libstdcxx} libstdcxx)
+cmake_path(GET libstdcxx PARENT_PATH gcc_runtime)
+set(CMAKE_BUILD_RPATH ${gcc_runtime})
 
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 find_package(TBB REQUIRED)
 find_package(nlohmann_json REQUIRED)
-find_package(tl-expected REQUIRED)
 find_package(tsl-robin-map REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(ZLIB REQUIRED)
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)  # use the package file of Boost
-endif()
 find_package(Boost REQUIRED)  # only its headers
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
@@ -65,9 +87,7 @@ if(TESSERA_HAS_GOLD)
 endif()
 
 add_library(tessera_warnings INTERFACE)
-target_compile_options(tessera_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror=switch $<$<BOOL:${TESSERA_WERROR}>:-Werror>
-  # g++ 12 warns of overlapping copies in `"x" + std::string` without cause (its bug 105651).
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
+target_compile_options(tessera_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror=switch $<$<BOOL:${TESSERA_WERROR}>:-Werror>)
 target_include_directories(tessera_warnings INTERFACE ${CMAKE_SOURCE_DIR})
 
 # Programs use jemalloc in place of the C library's allocator. The thread that frees a message is not the thread that made
@@ -79,7 +99,7 @@ if(NOT TESSERA_SANITIZE)
   target_link_options(tessera_malloc INTERFACE LINKER:--no-as-needed)
 endif()
 
-# For folders that are compiled as one source. g++ 12 inlines more there, and then warns without cause that the value of an
+# For folders that are compiled as one source. g++ inlines more there, and then warns without cause that the value of an
 # empty std::optional is used (its bug 80635).
 add_library(tessera_folder_flags INTERFACE)
 target_link_libraries(tessera_folder_flags INTERFACE tessera_warnings)

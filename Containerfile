@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 FROM debian:12-slim AS build
-RUN apt-get update && apt-get install -y --no-install-recommends make
+RUN apt-get update && apt-get install -y --no-install-recommends make ca-certificates
+# Debian 12 has neither GCC 16 nor CMake 4.4. With micromamba, make installs them.
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
 COPY . /src
 RUN make -C /src package
 

@@ -11,15 +11,17 @@ HISTORIES ?= 2000
 FIRST_HISTORY ?= 301
 ARCHES ?= amd64 arm64
 export TESSERA_SEEDS = $(SEEDS)
+# .ci/install-programs puts the programs here that PATH lacks in the required release.
+export PATH := $(CURDIR)/build/programs/bin:$(PATH)
 
 # The Debian packages that building and testing need. .ci/check-deps compares this list with the CMake files.
-PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nlohmann-json3-dev libyaml-dev libboost-graph-dev \
-  libexpected-dev robin-map-dev rapidjson-dev libcli11-dev zlib1g-dev libre2-dev libzstd-dev libsqlite3-dev libcaf-dev libssl-dev openssl libspdlog-dev \
+PACKAGES := libc6-dev binutils ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nlohmann-json3-dev libyaml-dev libboost-graph-dev \
+  robin-map-dev rapidjson-dev libcli11-dev zlib1g-dev libre2-dev libzstd-dev libsqlite3-dev libcaf-dev libssl-dev openssl libspdlog-dev \
   prometheus-cpp-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libsystemd-dev libcsv-dev libjs-chart.js \
   libhwy-dev libgtest-dev libgmock-dev libbenchmark-dev
 LIBRARIES := $(filter %-dev libjs-%,$(PACKAGES))
 # The packages that `check`, `clients`, `format`, `lint`, `sanitize`, `soak` and `tsan` need besides.
-DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl python3 mypy python3-selenium
+DEV_PACKAGES := git clang-22 clang-tidy-22 libclang-rt-22-dev clang-format shellcheck curl
 
 .DEFAULT_GOAL := help
 .PHONY: help deps dev-deps program demo install package dist cross-test e2e docs test crash streams histories clients bench bench-serve format check lint sanitize soak tsan clean
@@ -30,11 +32,13 @@ help: ## this list
 	@echo "Variables: PREFIX=$(PREFIX), JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize),"
 	@echo "  SEEDS=$(SEEDS) (few: the long tests repeat less, and sanitize leaves out the longest)"
 
-deps: ## install the Debian packages that are missing (needs root only then)
+deps: ## install the Debian packages that are missing (needs root only then), and GCC and CMake if they are too old
 	@.ci/install-packages $(PACKAGES)
+	@.ci/install-programs g++ cmake
 
-dev-deps:
-	@.ci/install-packages $(PACKAGES) $(DEV_PACKAGES)
+dev-deps: deps
+	@.ci/install-packages $(DEV_PACKAGES)
+	@.ci/install-python
 
 program: deps
 	cmake --preset release
@@ -92,11 +96,11 @@ histories: deps ## run at least HISTORIES simulated histories of a cluster from 
 clients: dev-deps program ## drive a server with curl, two versions of kubectl, the Python client and promtool; open a report in Chromium
 	.ci/clients build/release/app/tessera build/clients
 
-# Debian's Python has Debian's Selenium.
-PAGE_PYTHON := PYTHONPATH=tests/ui /usr/bin/python3 -B -u
+PAGE_PYTHON := PYTHONPATH=tests/ui build/venv/bin/python3 -B -u
 
 page-program: program
-	@.ci/install-packages chromium chromium-driver python3-selenium
+	@.ci/install-packages chromium chromium-driver
+	@.ci/install-python
 
 page-test: page-program ## test the server's page in headless Chromium
 	$(PAGE_PYTHON) -m unittest discover -v -s tests/ui
@@ -112,7 +116,8 @@ bench-page: page-program ## measure the page on 100,000 nodes with 40,000 gangs
 CLUSTER_PYTHON := PYTHONPATH=tests/cluster python3 -B -u
 
 cluster-program: $(if $(TESSERA_BINARY),,program)
-	@.ci/install-packages python3 openssl
+	@.ci/install-packages openssl
+	@.ci/install-programs python3
 
 cluster-demo: cluster-program ## schedule examples/kubernetes on a local control plane; KEEP=1 leaves it running
 	@$(CLUSTER_PYTHON) tests/cluster/demo.py $(if $(filter 1,$(KEEP)),--keep)

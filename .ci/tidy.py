@@ -19,11 +19,13 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 CACHE = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / "tessera-tidy"
 CACHE_SECONDS = 30 * 86400
+CLANG, TIDY = "clang++-22", "clang-tidy-22"
 EXEMPT = {ROOT / line for line in (ROOT / ".ci/tidy-exempt").read_text().splitlines()}
 
 
@@ -74,22 +76,29 @@ def recency() -> dict[Path, int]:
     return {ROOT / name: rank for rank, name in enumerate(dict.fromkeys(changed.split()))}
 
 
-def findings(group: Group, template_flag: str, deadline: float | None) -> str:
-    flags = [*group.flags, template_flag]
-    tidy = ["clang-tidy", "--quiet", "--checks=-bugprone-suspicious-include"]
+@cache
+def library_flag() -> str:
+    """Returns the flag with which clang reads the standard library of the required GCC."""
+    return f"--gcc-install-dir={Path(output('g++', '-print-libgcc-file-name').strip()).parent}"
+
+
+def findings(group: Group, deadline: float | None) -> str:
+    flags = [*group.flags, library_flag()]
+    tidy = [TIDY, "--quiet", "--checks=-bugprone-suspicious-include"]
     if group.source.is_relative_to(ROOT / "bench"):
         checked = [re.escape(str(each)) for each in group.files() if each not in EXEMPT]
         tidy.append("--header-filter=" + "|".join(checked))
     commands = [[*tidy, str(group.source), "--", *flags]]
     if not group.members[0].is_relative_to(ROOT / "tests"):
-        alone = ["clang++", "-fsyntax-only", "-Wunused", "-Werror", *flags]
+        alone = [CLANG, "-fsyntax-only", "-Wunused", "-Werror", *flags]
         commands += [[*alone, str(each)] for each in group.members if each != group.source]
+    found = ""
     for command in commands:
         timeout = None if deadline is None else max(0.0, deadline - time.time())
         done = subprocess.run(command, capture_output=True, text=True, timeout=timeout)
         if done.returncode != 0:
-            return done.stdout or done.stderr or f"{command[0]} ended with {done.returncode}\n"
-    return ""
+            found += done.stdout or done.stderr or f"{command[0]} ended with {done.returncode}\n"
+    return found
 
 
 def check(group: Group, rules: str, deadline: float | None) -> str:
@@ -99,9 +108,7 @@ def check(group: Group, rules: str, deadline: float | None) -> str:
         return "cached"
     found = ""
     try:
-        # Skipping unused templates saves a fifth of the time, but can cause false findings.
-        if found := findings(group, "-fdelayed-template-parsing", deadline):
-            found = findings(group, "-fno-delayed-template-parsing", deadline)
+        found = findings(group, deadline)
         outcome = "failed" if found else "clean"
     except subprocess.TimeoutExpired:
         outcome = "not run"
@@ -122,7 +129,7 @@ def main() -> int:
     for mark in CACHE.iterdir():
         if mark.stat().st_mtime < time.time() - CACHE_SECONDS:
             mark.unlink()
-    version = re.findall(r"version \S+", output("clang-tidy", "--version"))[0]
+    version = re.findall(r"version \S+", output(TIDY, "--version"))[0]
     rules = version + (ROOT / ".clang-tidy").read_text()
     paths = [Path(each).resolve() for each in options.paths] or [ROOT]
     chosen = [

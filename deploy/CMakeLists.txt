@@ -16,6 +16,16 @@ generated(tessera.fish ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d comple
 generated(tessera.bash ${CMAKE_INSTALL_DATADIR}/bash-completion/completions completion bash)
 
 install(TARGETS tessera COMPONENT program)
+# Debian's C++ runtime is older than the compiler, so the program brings its own. The build folder has it at the same relative path.
+set_target_properties(tessera PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/tessera" BUILD_WITH_INSTALL_RPATH ON)
+file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/lib/tessera)
+foreach(library libstdc++.so.6 libgcc_s.so.1)
+  set(copy ${CMAKE_BINARY_DIR}/lib/tessera/${library})
+  if(${gcc_runtime}/${library} IS_NEWER_THAN ${copy})
+    execute_process(COMMAND ${CMAKE_STRIP} --strip-unneeded -o ${copy} ${gcc_runtime}/${library} COMMAND_ERROR_IS_FATAL ANY)
+  endif()
+  install(FILES ${copy} DESTINATION lib/tessera COMPONENT program)
+endforeach()
 # Under this name kubectl finds the program as a plugin.
 file(CREATE_LINK tessera ${CMAKE_CURRENT_BINARY_DIR}/kubectl-tessera SYMBOLIC)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/kubectl-tessera DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT program)
@@ -26,7 +36,7 @@ install(DIRECTORY ../docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT program
 # The copyright file has our license, and the notices of the Debian packages that are compiled in.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS debian/compiled-in)
 file(READ ../LICENSE copyright)
-string(APPEND copyright "\nThe following libraries are compiled into the program.\n")
+string(APPEND copyright "\nThe following libraries are compiled into the program or installed with it.\n")
 file(STRINGS debian/compiled-in libraries)
 foreach(library IN LISTS libraries)
   string(REGEX REPLACE ":.*" "" package "${library}")

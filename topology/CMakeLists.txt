@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
-tessera_library(tessera_topology FOLDERS text+nodes . LINK tl::expected)
+tessera_library(tessera_topology FOLDERS text+nodes .)
 target_link_libraries(tessera_topology PRIVATE Boost::headers)

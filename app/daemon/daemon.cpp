@@ -157,7 +157,7 @@ class Daemon {
                                     config_.settings.cbc_ciphers,
                                     &router == &metrics_};
       options.threads = std::min(options.threads, options.connections);
-      return http::Listener::start(*address, std::move(options), router).map([&](auto made) {
+      return http::Listener::start(*address, std::move(options), router).transform([&](auto made) {
         listeners_.push_back(std::move(made));
       });
     };

@@ -21,7 +21,7 @@ constexpr std::size_t kMaxValue = 63;
 constexpr std::size_t kMaxLevel =
     316;  // a label key: prefix of 253 bytes, slash, name of 63 (less one)
 
-tl::unexpected<Error> refuse(Value at, std::string field, std::string message) {
+std::unexpected<Error> refuse(Value at, std::string field, std::string message) {
   Where where;
   where.line = static_cast<int>(at.position().line);
   where.column = static_cast<int>(at.position().column);
@@ -67,11 +67,11 @@ Result<std::int64_t> count(Value value, const std::string& path, std::int64_t hi
 
 Result<std::vector<Symbol>> read_levels(Value assignment) {
   const Result<Value> names = list(assignment, "levels", "levels", 1, kMaxLevels);
-  if (!names) return tl::unexpected(names.error());
+  if (!names) return std::unexpected(names.error());
   std::vector<Symbol> levels;
   for (Value v = names->first(); v; v = v.next()) {
     const auto name = text(v, item("levels", levels.size()), kMaxLevel);
-    if (!name) return tl::unexpected(name.error());
+    if (!name) return std::unexpected(name.error());
     levels.emplace_back(*name);
   }
   return levels;
@@ -100,7 +100,7 @@ Result<void> read_domain(Value entry, const std::string& path, std::size_t level
                          Reading& reading) {
   const std::string values_path = path + ".values";
   const auto values = list(entry, "values", values_path, 1, kMaxLevels);
-  if (!values) return tl::unexpected(values.error());
+  if (!values) return std::unexpected(values.error());
   if (values->size() != level_count) {
     return refuse(*values, values_path,
                   "must have one value a level (" + std::to_string(level_count) + ")");
@@ -108,7 +108,7 @@ Result<void> read_domain(Value entry, const std::string& path, std::size_t level
   std::vector<Symbol> symbols;
   for (Value v = values->first(); v; v = v.next()) {
     const auto value = text(v, item(values_path, symbols.size()), kMaxValue);
-    if (!value && !v.is(Type::kNumber)) return tl::unexpected(value.error());
+    if (!value && !v.is(Type::kNumber)) return std::unexpected(value.error());
     if (!value) reading.fault(value.error());  // what it means is clear
     symbols.emplace_back(v.text());
   }
@@ -175,30 +175,30 @@ Result<std::string_view> optional_text(Value parent, std::string_view key,
 Result<LevelValues> read_level_values(Value entry, const std::string& path,
                                       std::int64_t domain_count) {
   const auto universal = is_universal(entry, path);
-  if (!universal) return tl::unexpected(universal.error());
+  if (!universal) return std::unexpected(universal.error());
   LevelValues values;
   values.universal = *universal;
   if (values.universal) {
     values.next = entry["universal"];
     const auto value = text(values.next, path + ".universal", kMaxValue);
-    if (!value) return tl::unexpected(value.error());
+    if (!value) return std::unexpected(value.error());
     return values;
   }
   const Value individual = entry["individual"];
   const std::string individual_path = path + ".individual";
   const auto prefix = optional_text(individual, "prefix", individual_path);
-  if (!prefix) return tl::unexpected(prefix.error());
+  if (!prefix) return std::unexpected(prefix.error());
   const auto suffix = optional_text(individual, "suffix", individual_path);
-  if (!suffix) return tl::unexpected(suffix.error());
+  if (!suffix) return std::unexpected(suffix.error());
   const std::string roots_path = individual_path + ".roots";
   const auto roots = per_domain(individual, "roots", roots_path, domain_count,
                                 "valuesPerLevel.individual, if set, must have roots of length "
                                 "equal to domainCount of this TopologyAssignmentSlice");
-  if (!roots) return tl::unexpected(roots.error());
+  if (!roots) return std::unexpected(roots.error());
   std::size_t index = 0;
   for (Value v = roots->first(); v; v = v.next()) {
     const auto root = text(v, item(roots_path, index++), kMaxValue);
-    if (!root) return tl::unexpected(root.error());
+    if (!root) return std::unexpected(root.error());
   }
   values.prefix = *prefix;
   values.suffix = *suffix;
@@ -210,7 +210,7 @@ Result<std::vector<LevelValues>> read_values(Value slice, const std::string& pat
                                              std::int64_t domain_count, std::size_t level_count) {
   const std::string values_path = path + ".valuesPerLevel";
   const auto entries = list(slice, "valuesPerLevel", values_path, 1, kMaxLevels);
-  if (!entries) return tl::unexpected(entries.error());
+  if (!entries) return std::unexpected(entries.error());
   if (entries->size() != level_count) {
     return refuse(*entries, "",
                   path +
@@ -220,7 +220,7 @@ Result<std::vector<LevelValues>> read_values(Value slice, const std::string& pat
   std::vector<LevelValues> levels;
   for (Value v = entries->first(); v; v = v.next()) {
     auto level = read_level_values(v, item(values_path, levels.size()), domain_count);
-    if (!level) return tl::unexpected(level.error());
+    if (!level) return std::unexpected(level.error());
     levels.push_back(*level);
   }
   const bool all_same = std::all_of(levels.begin(), levels.end(),
@@ -251,13 +251,13 @@ Result<void> read_slice(Value slice, const std::string& path, std::size_t level_
     domain_count = listed_domains(slice);
   }
   auto levels = read_values(slice, path, *domain_count, level_count);
-  if (!levels) return tl::unexpected(levels.error());
+  if (!levels) return std::unexpected(levels.error());
   const Value counts = slice["podCounts"];
   const std::string counts_path = path + ".podCounts";
   const auto universal = is_universal(counts, counts_path);
   Result<Value> pods = counts["universal"];
   if (!universal) {
-    pods = tl::unexpected(universal.error());
+    pods = std::unexpected(universal.error());
   } else if (!*universal) {
     pods = per_domain(counts, "individual", counts_path + ".individual", *domain_count,
                       "podCounts.individual must have length equal to domainCount");
@@ -313,7 +313,7 @@ AssignmentReading read_assignment(Value assignment, std::int64_t pods) {
   const auto read = [&]() -> Result<void> {
     if (!assignment.is(Type::kMap)) return refuse(assignment, "", "must be a map");
     auto names = read_levels(assignment);
-    if (!names) return tl::unexpected(names.error());
+    if (!names) return std::unexpected(names.error());
     if (present(assignment["domains"]) && present(assignment["slices"])) {
       return refuse(assignment["slices"], "slices", "cannot stand beside domains (two encodings)");
     }
@@ -333,7 +333,7 @@ AssignmentReading read_assignment(Value assignment, std::int64_t pods) {
 Result<DomainList> decode_assignment(Value assignment, std::vector<Symbol>& levels) {
   AssignmentReading read = read_assignment(assignment, 0);
   levels.clear();
-  if (!read.faults.empty()) return tl::unexpected(std::move(read.faults.front()));
+  if (!read.faults.empty()) return std::unexpected(std::move(read.faults.front()));
   levels = std::move(read.levels);
   return std::move(read.domains);
 }

@@ -188,17 +188,17 @@ bool satisfies(const Scalar& scalar, ScalarTag tag) {
 
 }  // namespace
 
-tl::expected<Scalar, std::string> resolve_scalar(std::string_view text, ScalarTag tag,
-                                                 std::string& buffer) {
+std::expected<Scalar, std::string> resolve_scalar(std::string_view text, ScalarTag tag,
+                                                  std::string& buffer) {
   if (tag == ScalarTag::kString) return Scalar{Type::kString, text};
   if (is_not_finite(text)) {
-    return tl::unexpected<std::string>(std::string(text) +
-                                       " is no number in JSON: quote it if a text is meant");
+    return std::unexpected<std::string>(std::string(text) +
+                                        " is no number in JSON: quote it if a text is meant");
   }
   const Scalar scalar = resolve_plain(text, buffer);
   if (satisfies(scalar, tag)) return scalar;
-  return tl::unexpected<std::string>("the value does not fit its tag " +
-                                     std::string(tag_name(tag)));
+  return std::unexpected<std::string>("the value does not fit its tag " +
+                                      std::string(tag_name(tag)));
 }
 
 bool is_null_text(std::string_view text) {

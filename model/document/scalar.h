@@ -8,9 +8,9 @@
 // binary numbers beyond 64 bits stay strings.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 
 #include "model/document/value.h"
 
@@ -25,8 +25,8 @@ struct Scalar {
 };
 
 /// The error is only a message: the caller knows the position. `buffer` holds a rewritten number.
-tl::expected<Scalar, std::string> resolve_scalar(std::string_view text, ScalarTag tag,
-                                                 std::string& buffer);
+std::expected<Scalar, std::string> resolve_scalar(std::string_view text, ScalarTag tag,
+                                                  std::string& buffer);
 
 /// True if an untagged plain scalar with this text means null. A key must not be such a text.
 bool is_null_text(std::string_view text);

@@ -41,32 +41,31 @@ std::int64_t group_offset(const solver::Gang& gang, std::size_t own) {
 }
 
 /// A rank, or why there is none.
-using Rank = tl::expected<std::int64_t, const char*>;
+using Rank = std::expected<std::int64_t, const char*>;
 
 Rank label_below(const PodObject& pod, const std::string& label, std::int64_t bound) {
-  if (!pod.header.labels.contains(label)) return tl::make_unexpected("missingLabel");
+  if (!pod.header.labels.contains(label)) return std::unexpected("missingLabel");
   const std::string_view text = pod.header.label(label);
   const std::optional<std::int64_t> value = topology::parse_integer(text);
   if (!value || text[0] == '+' || text[0] == '-' || *value >= bound)
-    return tl::make_unexpected("badLabelValue");
+    return std::unexpected("badLabelValue");
   return *value;
 }
 
 Rank rank_by_labels(const PodObject& pod, const solver::IndexRule& rule, std::int64_t count) {
-  if (rule.label.empty()) return tl::make_unexpected("noIndexLabel");
-  if (!rule.sub_label.empty() && rule.sub_count <= 0)
-    return tl::make_unexpected("badSubGroupCount");
+  if (rule.label.empty()) return std::unexpected("noIndexLabel");
+  if (!rule.sub_label.empty() && rule.sub_count <= 0) return std::unexpected("badSubGroupCount");
   const Rank index = label_below(pod, rule.label, count + rule.offset);
   if (!index) return index;
   std::int64_t rank = *index - rule.offset;
   if (!rule.sub_label.empty()) {
     const Rank job = label_below(pod, rule.sub_label, rule.sub_count);
     if (!job) return job;
-    if (*index >= count / rule.sub_count) return tl::make_unexpected("indexBeyondSubGroup");
+    if (*index >= count / rule.sub_count) return std::unexpected("indexBeyondSubGroup");
     rank += *job * (count / rule.sub_count);
   }
-  if (rank >= count) return tl::make_unexpected("rankBeyondCount");
-  return rank < 0 ? Rank(tl::make_unexpected("rankBelowZero")) : rank;
+  if (rank >= count) return std::unexpected("rankBeyondCount");
+  return rank < 0 ? Rank(std::unexpected("rankBelowZero")) : rank;
 }
 
 Ungating by_rank(const Assignment& assignment, ingest::PodSpan pods,

@@ -44,14 +44,14 @@ std::string cause_text(const Error& cause) {
   return cause.where.field.empty() ? cause.message : cause.where.field + ": " + cause.message;
 }
 
-tl::unexpected<ApiError> invalid(const std::string& kind, const std::string& name,
-                                 std::vector<Error> causes) {
+std::unexpected<ApiError> invalid(const std::string& kind, const std::string& name,
+                                  std::vector<Error> causes) {
   constexpr std::size_t kMostCauses = 20, kInMessage = 3;
   if (causes.size() > kMostCauses) causes.resize(kMostCauses);
   std::string message = kind + " \"" + name + "\" is invalid";
   for (std::size_t i = 0; i < std::min(kInMessage, causes.size()); ++i)
     message += (i == 0 ? ": " : "; ") + cause_text(causes[i]);
-  return tl::unexpected(ApiError{422, std::move(message), "", std::move(causes), kind, name});
+  return std::unexpected(ApiError{422, std::move(message), "", std::move(causes), kind, name});
 }
 
 }  // namespace tessera::api

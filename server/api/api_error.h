@@ -20,15 +20,15 @@ struct ApiError {
 };
 
 template <class T>
-using Answer = tl::expected<T, ApiError>;
+using Answer = std::expected<T, ApiError>;
 
-inline tl::unexpected<ApiError> refuse(int code, std::string message, std::string reason = {}) {
-  return tl::unexpected(ApiError{code, std::move(message), std::move(reason)});
+inline std::unexpected<ApiError> refuse(int code, std::string message, std::string reason = {}) {
+  return std::unexpected(ApiError{code, std::move(message), std::move(reason)});
 }
 
 /// 422, with the first causes in the message.
-tl::unexpected<ApiError> invalid(const std::string& kind, const std::string& name,
-                                 std::vector<Error> causes);
+std::unexpected<ApiError> invalid(const std::string& kind, const std::string& name,
+                                  std::vector<Error> causes);
 /// "field: message"
 std::string cause_text(const Error& cause);
 

@@ -60,7 +60,7 @@ Answer<Selector> Selector::parse(std::string namespace_name, std::string_view la
       "spec.schedulerName", "spec.unschedulable", "status.phase"};
   const auto of_labels = terms_of(labels, true), of_fields = terms_of(fields, false);
   if (!of_labels || !of_fields)
-    return tl::unexpected(of_labels ? of_fields.error() : of_labels.error());
+    return std::unexpected(of_labels ? of_fields.error() : of_labels.error());
   for (const Term& term : *of_fields) {
     if (std::find(kFields.begin(), kFields.end(), term.key) == kFields.end())
       return refuse(400, "fieldSelector: \"" + term.key + "\" is not one of " + joined(kFields) +

@@ -36,7 +36,7 @@ bool is_type_name(std::string_view text) {
                      [](unsigned char c) { return std::isalnum(c) != 0; });
 }
 
-tl::unexpected<ApiError> full() {
+std::unexpected<ApiError> full() {
   return refuse(
       507, "the server would hold more than server.limits.maxTotalBytes allows: delete something");
 }
@@ -55,7 +55,7 @@ class WriteCheck {
 
   Answer<Checked> run() {
     if (auto found = find_kind().and_then([&] { return find_old(); }); !found)
-      return tl::unexpected(found.error());
+      return std::unexpected(found.error());
     if (write_.verb == Verb::kDelete) return check_rights().and_then([&] { return remove(); });
     Answer<Checked> out = patch()
                               .and_then([&] { return check_rights(); })
@@ -91,7 +91,7 @@ class WriteCheck {
   }
 
   std::string named() const { return kind_->resource() + " \"" + sent_.name + "\""; }
-  tl::unexpected<ApiError> wrong(const std::string& field, std::string message) const {
+  std::unexpected<ApiError> wrong(const std::string& field, std::string message) const {
     return invalid(kind_->kind, sent_.name, {field_error(field, std::move(message))});
   }
 
@@ -140,7 +140,7 @@ class WriteCheck {
         apply_patch(write_.patch_type, json_of(write_.patch), json).and_then([&] {
           return manifest_from(json);
         });
-    if (!made) return tl::unexpected(made.error());
+    if (!made) return std::unexpected(made.error());
     const bool same_type = made->api_version == sent_.api_version ||
                            (old_.object && made->api_version == old_.object->api_version);
     const bool same_place = made->namespace_name.empty() || sent_.namespace_name.empty() ||
@@ -259,7 +259,7 @@ class WriteCheck {
           was = made.body;
           return manifest_from(after);
         })
-        .map([&](const live::Manifest& made) { sent_.body = made.body; });
+        .transform([&](const live::Manifest& made) { sent_.body = made.body; });
   }
 
   Answer<Checked> put() {
@@ -268,7 +268,7 @@ class WriteCheck {
     if (const bool with_gang = old_.gang && !(fact_ && old_.object); with_gang || converts) {
       const Item item = with_gang ? old_ : Item{old_.object};
       const auto shown = manifest_from(json_of(item.text(sent_.api_version)));
-      if (!shown) return tl::unexpected(shown.error());
+      if (!shown) return std::unexpected(shown.error());
       was = shown->body;
     }
     if (sent_.body.status.empty() && write_.verb != Verb::kPatch && !write_.facts)
@@ -277,7 +277,7 @@ class WriteCheck {
     if (write_.only_status && old_.object && !converts)
       sent_.api_version = old_.object->api_version;
     if (auto done = kind_->is_workload() ? set_server_status_aside(was) : Answer<void>(); !done)
-      return tl::unexpected(done.error());
+      return std::unexpected(done.error());
     if (old_ && sent_.body == was &&
         (!old_.object || converts || old_.object->api_version == sent_.api_version))
       return Checked{{kUnchanged, old_}};
@@ -319,7 +319,7 @@ class WriteCheck {
         more > 0 && objects_.bytes() + size + more > bounds_.total_bytes + was.size())
       return full();
     const Answer<void> good = edit ? keep_edits(was, out) : check_content(*object, out);
-    if (!good) return tl::unexpected(good.error());
+    if (!good) return std::unexpected(good.error());
     return out;
   }
 
@@ -360,7 +360,8 @@ class WriteCheck {
     return edits_between(*old_.gang, json_of(object_with(was)->text()),
                          json_of(out.changes[0].object->text()), out.written.warnings)
         .and_then(manifest_from)
-        .map([&](const live::Manifest& edits) { out.changes[0].object = object_with(edits.body); });
+        .transform(
+            [&](const live::Manifest& edits) { out.changes[0].object = object_with(edits.body); });
   }
 
   live::ObjectStore& objects_;

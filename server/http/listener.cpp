@@ -110,7 +110,7 @@ Result<Credentials> credentials_of(const Tls& tls) {
 }  // namespace
 
 Result<void> Tls::check() const {
-  return credentials_of(*this).map([](const Credentials&) {});
+  return credentials_of(*this).transform([](const Credentials&) {});
 }
 
 class Listener::State {

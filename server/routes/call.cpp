@@ -50,8 +50,8 @@ http::Response error_response(const api::ApiError& error) {
   return out;
 }
 
-tl::unexpected<api::ApiError> not_found(const Resource& resource) {
-  return tl::unexpected(
+std::unexpected<api::ApiError> not_found(const Resource& resource) {
+  return std::unexpected(
       api::ApiError{404,
                     resource.kind->resource() + " \"" + resource.name + "\" not found",
                     "",

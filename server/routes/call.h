@@ -50,6 +50,6 @@ http::Response error_response(const api::ApiError& error);
 std::string warning_header(std::string text);
 std::optional<std::uint64_t> number_of(std::string_view text);
 /// 404 in kubectl's words.
-tl::unexpected<api::ApiError> not_found(const Resource& resource);
+std::unexpected<api::ApiError> not_found(const Resource& resource);
 
 }  // namespace tessera::server

@@ -103,7 +103,7 @@ class WatchStream : public http::Stream {
       const auto more = catalogue_.events(*view_.kind, version, kEventsAtOnce);
       version_ = version;
       if (!more) {
-        out += line("ERROR", expired(version_).value().json());
+        out += line("ERROR", expired(version_).error().json());
         return State::kEnds;
       }
       if (more->empty()) return out.empty() ? State::kWaits : State::kMore;
@@ -207,7 +207,7 @@ std::shared_ptr<http::Stream> watch_stream(View view, const WatchCache& catalogu
   return std::make_shared<WatchStream>(std::move(view), catalogue, std::move(options));
 }
 
-tl::unexpected<api::ApiError> expired(std::uint64_t version) {
+std::unexpected<api::ApiError> expired(std::uint64_t version) {
   return api::refuse(410, "the server does not have the changes after resourceVersion " +
                               std::to_string(version) + ": list again");
 }

@@ -49,6 +49,6 @@ std::shared_ptr<http::Stream> watch_stream(View view, const WatchCache& catalogu
                                            WatchOptions options);
 
 /// 410
-tl::unexpected<api::ApiError> expired(std::uint64_t version);
+std::unexpected<api::ApiError> expired(std::uint64_t version);
 
 }  // namespace tessera::server

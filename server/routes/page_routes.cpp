@@ -12,7 +12,7 @@ constexpr const char* kPagePolicy =
     "'script'";
 
 Routed ask_overview(Call& call, OverviewQuestion question) {
-  return call.number("after").map([&](std::uint64_t after) {
+  return call.number("after").transform([&](std::uint64_t after) {
     question.after = after;
     call.service.overview(std::move(question), [respond =
                                                     call.respond](api::Answer<std::string> text) {
@@ -64,7 +64,7 @@ Routed read_workloads(Call& call) {
   constexpr std::uint64_t kUsual = 100, kMost = 1000;
   const http::Request& in = call.request;
   const auto offset = call.number("offset"), limit = call.number("limit");
-  if (!offset || !limit) return tl::unexpected(offset ? limit.error() : offset.error());
+  if (!offset || !limit) return std::unexpected(offset ? limit.error() : offset.error());
   if (*limit > kMost) return api::refuse(400, "limit must be at most 1000");
   return call.flag("descending").and_then([&](bool descending) {
     return ask_overview(

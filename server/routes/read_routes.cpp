@@ -22,14 +22,14 @@ api::Answer<ListQuery> query_of(const Call& call) {
        {std::pair("limit", &out.limit), std::pair("resourceVersion", &out.version),
         std::pair("timeoutSeconds", &out.seconds)}) {
     const auto read = call.number(name);
-    if (!read) return tl::unexpected(read.error());
+    if (!read) return std::unexpected(read.error());
     *to = *read;
   }
   for (const auto& [name, to] :
        {std::pair("watch", &out.watch), std::pair("allowWatchBookmarks", &out.bookmarks),
         std::pair("sendInitialEvents", &out.initial_events)}) {
     const auto read = call.flag(name);
-    if (!read) return tl::unexpected(read.error());
+    if (!read) return std::unexpected(read.error());
     *to = *read;
   }
   return out;
@@ -116,7 +116,7 @@ Routed read_part(const Call& call, const Resource& resource, const live::GangPtr
     return {};
   }
   if (resource.part == "pods")
-    return api::pods_text(*gang).map([&](const std::string& text) {
+    return api::pods_text(*gang).transform([&](const std::string& text) {
       call.answer({200, text + "\n"});
     });
   const bool json = !call.request.accept.starts_with("text/plain");
@@ -136,7 +136,7 @@ Routed read_part(const Call& call, const Resource& resource, const live::GangPtr
 Routed read_objects(Call& call, const Resource& resource, const std::shared_ptr<void>& watches) {
   const http::Request& request = call.request;
   const auto query = query_of(call);
-  if (!query) return tl::unexpected(query.error());
+  if (!query) return std::unexpected(query.error());
   View view{resource.kind, resource.api_version};
   view.table = request.accept.find("as=Table") != std::string::npos;
   view.whole_rows = request.parameter("includeObject") == "Object";
@@ -145,7 +145,7 @@ Routed read_objects(Call& call, const Resource& resource, const std::shared_ptr<
         api::Selector::parse(resource.namespace_name, request.parameter("labelSelector"),
                              resource.name.empty() ? request.parameter("fieldSelector")
                                                    : "metadata.name=" + resource.name);
-    if (!selector) return tl::unexpected(selector.error());
+    if (!selector) return std::unexpected(selector.error());
     view.selector = *std::move(selector);
     return query->watch ? watch(call, std::move(view), *query, {resource.namespace_name}, watches)
                         : list(call, std::move(view), *query, {resource.namespace_name});

@@ -27,14 +27,14 @@ bool is_health(const std::string& path) {
   return path == "/livez" || path == "/readyz" || path == "/healthz";
 }
 
-tl::unexpected<api::ApiError> no_such_path() {
+std::unexpected<api::ApiError> no_such_path() {
   return api::refuse(404, "the server has no such path (/openapi.json lists them)");
 }
 
 /// Empty: there is no such thing.
 Routed send_text(const Call& call, const std::string& text) {
   if (text.empty()) return no_such_path();
-  return call.need("GET").map([&] { call.answer({200, text + "\n"}); });
+  return call.need("GET").transform([&] { call.answer({200, text + "\n"}); });
 }
 
 /// Adds a warning to the response, which `tessera get`, kubectl and the page show.
@@ -230,7 +230,7 @@ void Router::handle(http::Request request, const http::Respond& respond) {
 }
 
 Routed Router::reload(Call& call) {
-  return call.need("POST").and_then([&] { return call.need(Role::kAdmin); }).map([&] {
+  return call.need("POST").and_then([&] { return call.need(Role::kAdmin); }).transform([&] {
     reload_([respond = call.respond](Result<Reloaded> done) {
       respond([done = std::move(done)] {
         if (!done)

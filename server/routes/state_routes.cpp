@@ -124,7 +124,7 @@ Routed read_setup(Call& call) {
 Routed read_journal(Call& call) {
   constexpr std::uint64_t kMostRows = 10'000;
   const auto from = call.number("from"), limit = call.number("limit");
-  if (!from || !limit) return tl::unexpected(from ? limit.error() : from.error());
+  if (!from || !limit) return std::unexpected(from ? limit.error() : from.error());
   ask_for_rows(call, *from, *limit == 0 ? kMostRows : std::min(*limit, kMostRows),
                [](const Rows& rows) {
                  http::Response out{200, "", kJsonLines};

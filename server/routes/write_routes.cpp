@@ -22,7 +22,7 @@ constexpr std::size_t kMostInBatch = 4096, kMostWarnings = 10;
 Answer<Write> write_like(const Call& call) {
   if (call.service.mirrors_cluster())
     return refuse(405, "this server follows a Kubernetes cluster: change the object there");
-  if (const Routed may = call.need(Role::kUser); !may) return tl::unexpected(may.error());
+  if (const Routed may = call.need(Role::kUser); !may) return std::unexpected(may.error());
   const std::string dry_run = call.request.parameter("dryRun"),
                     validation = call.request.parameter("fieldValidation");
   if (!dry_run.empty() && dry_run != "All") return refuse(400, "dryRun must be All");
@@ -30,9 +30,9 @@ Answer<Write> write_like(const Call& call) {
       validation != "Ignore")
     return refuse(400, "fieldValidation must be Strict, Warn or Ignore");
   const Answer<bool> facts = call.flag("facts"), force = call.flag("force");
-  if (!facts || !force) return tl::unexpected(facts ? force.error() : facts.error());
+  if (!facts || !force) return std::unexpected(facts ? force.error() : facts.error());
   if (const Routed may = call.need(*facts ? Role::kOperator : Role::kUser); !may)
-    return tl::unexpected(may.error());
+    return std::unexpected(may.error());
   return Write{.dry_run = !dry_run.empty(),
                .facts = *facts,
                .force = *force,
@@ -190,7 +190,7 @@ Routed write_object(Call& call, const Resource& resource) {
                                                 (whole || resource.part == "status");
   if (!known) return refuse(405, "this path does not take " + method);
   Answer<Write> write = write_like(call);
-  if (!write) return tl::unexpected(write.error());
+  if (!write) return std::unexpected(write.error());
   if (Routed may = call.need(resource.kind->is_of_users() ? Role::kUser : Role::kOperator); !may)
     return may;
   write->verb = method == "POST"    ? Write::Verb::kCreate
@@ -225,7 +225,7 @@ Routed write_batch(Call& call) {
                                           .and_then([&](const Write& like) {
                                             return api::writes_of(request.body, like, kMostInBatch);
                                           });
-  if (!writes) return tl::unexpected(writes.error());
+  if (!writes) return std::unexpected(writes.error());
   if (request.body.find_first_not_of(" \t\r\n") == std::string::npos)
     return refuse(400, "the body is empty");
   std::vector<std::string> names;

@@ -38,7 +38,7 @@ bool has_job(const live::ObjectStore& objects, const core::Workload& workload) {
          objects.find(kind->key(workload.namespace_name, origin.name));
 }
 
-tl::unexpected<Error> fault_in(const Row& row, const Error& error) {
+std::unexpected<Error> fault_in(const Row& row, const Error& error) {
   return fail(ErrorCode::kInternal,
               "row " + std::to_string(row.seq) + " (" + row.kind + "): " + error.text());
 }
@@ -104,7 +104,7 @@ Result<void> Scheduler::configure(Setup setup) {
 
 Result<void> Scheduler::start(Setup setup, std::int64_t now) {
   setup.writer = version_;
-  return configure(std::move(setup)).map([&] {
+  return configure(std::move(setup)).transform([&] {
     now_ = std::max(now_, now);
     add_row("settings", setup_.row_body(*settings_));
     turn();
@@ -150,7 +150,7 @@ api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::Wr
   const bool dry_run = request.dry_run, bound = request.manifest.bound;
   api::Answer<api::Checked> checked =
       api::check_write(objects_, std::move(request), bounds, seq_ + 1);
-  if (!checked) return tl::unexpected(checked.error());
+  if (!checked) return std::unexpected(checked.error());
   if (dry_run) return std::move(checked->written);
   note_urgency(*checked, bound);
   checked->written.stored = !checked->changes.empty() && !checked->changes[0].deleted;
@@ -522,13 +522,13 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
   if (row.kind == "settings") return configure(Setup::of_row(row.body));
   if (!settings_) return fail(ErrorCode::kInternal, "no settings come before it");
   if (row.kind == "usage")
-    return read_use_row(row.body).map([&](const core::UseRecord& each) { use_.apply(each); });
+    return read_use_row(row.body).transform([&](const core::UseRecord& each) { use_.apply(each); });
   if (row.kind == "handovers")
-    return read_handovers_row(row.body).map([&](const core::HandoverList& list) {
+    return read_handovers_row(row.body).transform([&](const core::HandoverList& list) {
       for (const core::Handover& each : list.handovers) handovers_.put(each);
     });
   if (row.kind == "effect")
-    return read_effect_row(row.body).map([&](const LifeEvent& each) { open_effect(each); });
+    return read_effect_row(row.body).transform([&](const LifeEvent& each) { open_effect(each); });
   if (holds_gang(row)) {
     if (!read.gang) return fail(read.gang.error());
     if (of_snapshot) {  // nothing has happened to it
@@ -553,7 +553,9 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
   } else if (row.kind == "advance") {
     apply_advance(row);
   } else if (row.kind == "order") {
-    return read_order_row(row.body, gangs).map([&](const core::Order& each) { follow(each); });
+    return read_order_row(row.body, gangs).transform([&](const core::Order& each) {
+      follow(each);
+    });
   } else if (!holds_object(row) || !read.object) {
     return fail(ErrorCode::kInternal, "it holds no object");
   } else if (of_snapshot) {

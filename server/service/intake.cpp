@@ -12,7 +12,7 @@ bool tells_an_end(const Row& row) { return row.kind == "end" || row.kind == "obj
 
 }  // namespace
 
-tl::unexpected<api::ApiError> outcome_unknown() {
+std::unexpected<api::ApiError> outcome_unknown() {
   return api::refuse(503,
                      "the journal cannot be written: the outcome is unknown, and a repeat is safe");
 }

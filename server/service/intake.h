@@ -30,7 +30,7 @@ struct Parcel {
 using Results = api::Answer<std::vector<api::Answer<api::Written>>>;
 
 /// 503
-tl::unexpected<api::ApiError> outcome_unknown();
+std::unexpected<api::ApiError> outcome_unknown();
 api::WriteBounds bounds_of(const config::ServerSettings& settings);
 
 class Intake {

@@ -12,7 +12,7 @@ namespace tessera::server {
 Result<Parcel> IntakeActor::start(std::unique_ptr<Scheduler> scheduler, std::uint64_t rows,
                                   const Setup& setup) {
   intake_.emplace(std::move(scheduler), rows, shared_.arrivals);
-  return configure(setup, *shared_.settings()).map([this] {
+  return configure(setup, *shared_.settings()).transform([this] {
     return intake_->end_turn(shared_.clock.now(), Intake::Save::kNo);
   });
 }
@@ -20,7 +20,7 @@ Result<Parcel> IntakeActor::start(std::unique_ptr<Scheduler> scheduler, std::uin
 Result<void> IntakeActor::configure(const Setup& setup, const config::ServerSettings& settings) {
   const Liveness::Turn turn(*shared_.options.liveness);
   const std::size_t open = intake_->open_effects();
-  return intake_->configure(setup, settings, shared_.clock.now()).map([&] {
+  return intake_->configure(setup, settings, shared_.clock.now()).transform([&] {
     if (open > 0 && !setup.effects)
       write_log(LogLevel::kWarning,
                 "effects.url is not set, so " +

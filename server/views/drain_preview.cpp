@@ -105,7 +105,7 @@ api::Answer<DrainedNodes> named_nodes(
     const std::string name = object.substr(slash + 1);
     if (level != "node" && level != "nodes" && level != "no" && level != "host") {
       if (const auto added = add_domain(censuses(), level, name, named); !added)
-        return tl::unexpected(added.error());
+        return std::unexpected(added.error());
       continue;
     }
     const std::optional<topology::NodeId> node = inventory.find_node(name);

@@ -68,7 +68,7 @@ api::Answer<Overview::Json> Overview::answer(const RosterQuery& query) {
         any_waits(state) ? survey_.as_it_is()->positions() : QueuePositions();
     roster_.emplace(std::move(state), reasons, positions);
   });
-  return roster_->workloads(query).map([&](Json list) {
+  return roster_->workloads(query).transform([&](Json list) {
     std::uint64_t seq = roster_->seq();
     Json& items = list["items"];
     if (!query.key.empty() && !items.empty() && items[0]["placedPods"] == 0 &&
@@ -101,7 +101,7 @@ api::Answer<std::string> Overview::answer(const OverviewQuestion& question) {
   const std::uint64_t latest = catalogue_.mark().seq;
   if (question.after == latest) return "";
   return std::visit([&](const auto& about) { return answer(about); }, question.about)
-      .map([&](Json out) {
+      .transform([&](Json out) {
         out["apiVersion"] = "tessera.dev/v1alpha1";
         out["behind"] = out["seq"] < latest;
         return output::json_line(out);

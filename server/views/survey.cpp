@@ -351,7 +351,7 @@ api::Answer<std::string> Survey::preview_drain(const DrainQuestion& question) {
   return named_nodes(
              *own.inventory,
              question.objects, [&]() -> const auto& { return own.counted_censuses(); })
-      .map([&](const DrainedNodes& nodes) {
+      .transform([&](const DrainedNodes& nodes) {
         return drain_preview(*own.inventory, own.engine, nodes, question.evict);
       });
 }

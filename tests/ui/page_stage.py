@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from selenium import webdriver
 from selenium.webdriver.chrome.service import Service
@@ -16,7 +16,6 @@ from selenium.webdriver.support.wait import WebDriverWait
 
 ROOT = Path(__file__).resolve().parents[2]
 BINARY = os.environ.get("TESSERA_BINARY", str(ROOT / "build/release/app/tessera"))
-T = TypeVar("T")
 
 
 def tessera(*arguments: str, text: str | None = None) -> str:
@@ -26,8 +25,9 @@ def tessera(*arguments: str, text: str | None = None) -> str:
     return done.stdout
 
 
-def until(condition: Callable[[], T], seconds: float = 30) -> T:
-    result: T = WebDriverWait(None, seconds, 0.05).until(lambda _: condition())
+def until[T](condition: Callable[[], T], seconds: float = 30) -> T:
+    no_driver: Any = None  # Selenium only passes it on to the condition.
+    result: T = WebDriverWait(no_driver, seconds, 0.05).until(lambda _: condition())
     return result
 
 

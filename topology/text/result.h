@@ -6,8 +6,8 @@
 // (solver/gang/answer.h).
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
 #include <utility>
 
 namespace tessera {
@@ -42,12 +42,12 @@ struct Error {
 };
 
 template <class T>
-using Result = tl::expected<T, Error>;
+using Result = std::expected<T, Error>;
 
 /// Shorthand for a failed Result.
-inline tl::unexpected<Error> fail(Error error) { return tl::unexpected<Error>(std::move(error)); }
-inline tl::unexpected<Error> fail(ErrorCode code, std::string message, Where where = {}) {
-  return tl::unexpected<Error>(Error{code, std::move(message), std::move(where)});
+inline std::unexpected<Error> fail(Error error) { return std::unexpected<Error>(std::move(error)); }
+inline std::unexpected<Error> fail(ErrorCode code, std::string message, Where where = {}) {
+  return std::unexpected<Error>(Error{code, std::move(message), std::move(where)});
 }
 
 }  // namespace tessera

@@ -48,7 +48,7 @@ std::uint64_t ApiServer::send(Request request, std::function<void(Answer)> done)
   };
   const Lane lane = request.lane;
   auto prepare = [this, request = std::move(request)]() mutable {
-    return credentials_->get().map([&](const Credentials::Current& current) {
+    return credentials_->get().transform([&](const Credentials::Current& current) {
       http::Exchange out{method_of(request.verb),  credentials_->server() + request.path,
                          std::move(request.body),  {"Accept: " + request.accept, "Expect:"},
                          request.timeout,          current.channel,

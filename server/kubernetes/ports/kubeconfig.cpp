@@ -56,7 +56,7 @@ struct Section {
   std::string beside_file(const std::string& name) const {
     return std::filesystem::absolute(std::filesystem::path(file).parent_path() / name);
   }
-  tl::unexpected<Error> fault(const std::string& key, std::string message) const {
+  std::unexpected<Error> fault(const std::string& key, std::string message) const {
     const reader::Position at = value[key] ? value[key].position()
                                 : value    ? value.position()
                                            : reader::Position();
@@ -205,7 +205,7 @@ Result<Access> access_of(const std::vector<Section>& files, std::string name) {
   if (read && !context->text("user").empty() && out.server.starts_with("https://"))
     read = find_named(files, "user", context->text("user"), *context, "user")
                .and_then([&](const Section& user) { return read_user(user, *cluster, out); });
-  return read.map([&] { return out; });
+  return read.transform([&] { return out; });
 }
 
 }  // namespace
@@ -267,7 +267,7 @@ Result<Access> in_cluster_access() {
   out.token_file = folder + "/token";
   return small_file(out.token_file)
       .and_then([&](const std::string&) { return small_file(folder + "/ca.crt"); })
-      .map([&](const std::string& authority) {
+      .transform([&](const std::string& authority) {
         out.channel.authority = authority;
         return out;
       });

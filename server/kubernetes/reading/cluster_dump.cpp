@@ -18,7 +18,7 @@
 namespace tessera::kubernetes {
 namespace {
 
-using Dumped = tl::expected<void, Answer>;
+using Dumped = std::expected<void, Answer>;
 
 Answer call_patiently(ApiServer& api, const Request& request) {
   constexpr int kMostTries = 5;
@@ -114,7 +114,7 @@ Dumped dump_resource(ApiServer& api, const Resource& resource, Records& records,
     }
     if (answer.ok() && !live::read_shallow(answer.body, page))
       answer = {0, "", "the list is malformed"};
-    if (!answer.ok()) return tl::unexpected(std::move(answer));
+    if (!answer.ok()) return std::unexpected(std::move(answer));
     after = page.root()["metadata"]["continue"].text();
     const reader::Value items = page.root()["items"];
     for (reader::Value item = items.first(); item; item = item.next()) {
@@ -150,7 +150,7 @@ Dumped dump_cluster(const Access& access, const DumpSink& sink) {
   for (std::size_t kinds = 0; kinds != live::api_kinds().size();) {
     kinds = live::api_kinds().size();
     auto found = discover([&](const Request& request) { return call_patiently(api, request); });
-    if (!found) return tl::unexpected(found.error());
+    if (!found) return std::unexpected(found.error());
     for (const Discovery::Failure& each : found->failures) {
       if (done.insert(each.group + "/" + each.version).second) sink.skipped(each.text());
     }

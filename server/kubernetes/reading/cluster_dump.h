@@ -5,9 +5,9 @@
 // Gang or is gone.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <string>
-#include <tl/expected.hpp>
 
 #include "server/kubernetes/ports/api_server.h"
 
@@ -22,6 +22,6 @@ struct DumpSink {
 
 /// Hands over all objects that Tessera reads, and the admissions of its Gangs as Workloads. Fails
 /// if the server does not answer, or if nodes cannot be listed. Waits for the answers.
-tl::expected<void, Answer> dump_cluster(const Access& access, const DumpSink& sink);
+std::expected<void, Answer> dump_cluster(const Access& access, const DumpSink& sink);
 
 }  // namespace tessera::kubernetes

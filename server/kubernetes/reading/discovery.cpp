@@ -10,14 +10,14 @@
 namespace tessera::kubernetes {
 namespace {
 
-using Asked = tl::expected<void, Answer>;
+using Asked = std::expected<void, Answer>;
 
 Asked get_document(const CallApi& call, const std::string& path, reader::Document& out) {
   Answer answer =
       call({.verb = "get", .resource = "discovery", .path = path, .timeout = 30 * kSecond});
-  if (!answer.ok()) return tl::unexpected(std::move(answer));
+  if (!answer.ok()) return std::unexpected(std::move(answer));
   if (live::read_shallow(std::move(answer.body), out)) return {};
-  return tl::unexpected(Answer{0, "", path + " does not answer as a Kubernetes API server does"});
+  return std::unexpected(Answer{0, "", path + " does not answer as a Kubernetes API server does"});
 }
 
 Asked add_served(const CallApi& call, const std::string& group, const std::string& version,
@@ -50,7 +50,7 @@ bool Discovery::hides(const live::ApiKind& kind) const {
                       [&](const Resource& each) { return each.stored == &kind; });
 }
 
-tl::expected<Discovery, Answer> discover(const CallApi& call) {
+std::expected<Discovery, Answer> discover(const CallApi& call) {
   std::set<std::string> wanted;
   for (const live::ApiKind* kind : live::api_kinds()) wanted.insert(kind->group);
   Discovery found;
@@ -68,7 +68,7 @@ tl::expected<Discovery, Answer> discover(const CallApi& call) {
         found.failures.push_back({name, version, added.error().message});
     }
   }
-  return asked.map([&] { return found; });
+  return asked.transform([&] { return found; });
 }
 
 Request list_request(const Resource& resource, std::string_view after) {

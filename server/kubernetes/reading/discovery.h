@@ -3,7 +3,7 @@
 // answers.
 #pragma once
 
-#include <tl/expected.hpp>
+#include <expected>
 #include <vector>
 
 #include "server/kubernetes/ports/api_client.h"
@@ -30,7 +30,7 @@ struct Discovery {
 
 using CallApi = std::function<Answer(Request)>;
 /// Fails only if the core group or the list of groups cannot be read.
-tl::expected<Discovery, Answer> discover(const CallApi& call);
+std::expected<Discovery, Answer> discover(const CallApi& call);
 
 /// The request for one page of all objects. `after`: the token that the last page gave.
 Request list_request(const Resource& resource, std::string_view after);

@@ -169,15 +169,15 @@ TEST(ActorPool, ReturnsOnlyWhenItsHelperIsDone) {
   caf::actor_system system(config);
   auto& pool = dynamic_cast<ActorPool&>(system.scheduler());
   pool.run();
-  for (int i = 0; i < 2; ++i) {
-    system.spawn([&, caller = std::this_thread::get_id()] {
-      both_run.arrive_and_wait();
-      if (std::this_thread::get_id() == caller) return caller_is_done.count_down();
-      caller_is_done.wait();
-      for (int turn = 0; turn < 200; ++turn) std::this_thread::yield();
-      helper_is_done = true;
-    });
-  }
+  // CAF 0.17 dereferences a null pointer if the function of an actor has no argument.
+  const auto actor = [&](std::thread::id caller) {
+    both_run.arrive_and_wait();
+    if (std::this_thread::get_id() == caller) return caller_is_done.count_down();
+    caller_is_done.wait();
+    for (int turn = 0; turn < 200; ++turn) std::this_thread::yield();
+    helper_is_done = true;
+  };
+  for (int i = 0; i < 2; ++i) system.spawn(actor, std::this_thread::get_id());
   pool.run();
   EXPECT_TRUE(helper_is_done);
 }

@@ -29,7 +29,7 @@ class Kubelets:
         self._writes: queue.Queue[tuple[Json, str]] = queue.Queue()
         self._stopped = threading.Event()
 
-    def __enter__(self) -> "Kubelets":
+    def __enter__(self) -> Kubelets:
         for loop in (self._follow, self._write):
             threading.Thread(target=loop, daemon=True).start()
         return self

@@ -5,9 +5,7 @@ import os
 import threading
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
-T = TypeVar("T")
 PATIENCE = float(os.environ.get("CLUSTER_PATIENCE", "40"))
 
 
@@ -15,7 +13,7 @@ def pause(seconds: float) -> None:
     threading.Event().wait(seconds)
 
 
-def until(what: str, condition: Callable[[], T | None], seconds: float = PATIENCE) -> T:
+def until[T](what: str, condition: Callable[[], T | None], seconds: float = PATIENCE) -> T:
     """Returns the first true value of `condition`. `what` completes "waited for ..."."""
     deadline = time.monotonic() + seconds
     while not (value := condition()):

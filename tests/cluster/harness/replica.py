@@ -48,13 +48,13 @@ class Replica:
             "metricsAddress": f"127.0.0.1:{self.metrics_port}",
         }
 
-    def __enter__(self) -> "Replica":
+    def __enter__(self) -> Replica:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.stop()
 
-    def launch(self, arguments: Sequence[str], env: Mapping[str, str] | None = None) -> "Replica":
+    def launch(self, arguments: Sequence[str], env: Mapping[str, str] | None = None) -> Replica:
         self.process = Process([tessera_binary(), *arguments], self.folder / "log", env)
         return self
 
@@ -64,7 +64,7 @@ class Replica:
         env: Mapping[str, str] | None = None,
         settings: Mapping[str, object] | None = None,
         **keys: object,
-    ) -> "Replica":
+    ) -> Replica:
         """`keys` go below `kubernetes:`. Without flags, it uses the chart's service account."""
         keys.setdefault("leaderElection", QUICK_ELECTION)
         config: dict[str, object] = {
@@ -94,7 +94,7 @@ class Replica:
             "TESSERA_SERVICE_ACCOUNT_DIR": str(mount),
         }
 
-    def wait_until_ready(self, seconds: float = 120) -> "Replica":
+    def wait_until_ready(self, seconds: float = 120) -> Replica:
         def ready() -> bool:
             self.process.require_alive()
             return fetch(self.metrics_port, "/readyz")[0] == 200

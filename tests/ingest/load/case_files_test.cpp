@@ -48,7 +48,7 @@ std::map<std::string, std::string> usable_by(const core::Inventory& inventory, c
   return text;
 }
 
-const NodeRecord& by_hostname(const core::Inventory& inventory, const std::string& hostname) {
+const NodeRecord& by_hostname(const core::Inventory& inventory, std::string_view hostname) {
   for (const NodeRecord& node : inventory.nodes) {
     if (label(node, "kubernetes.io/hostname") == hostname) return node;
   }

@@ -103,10 +103,10 @@ bool is_healthy(const Json& node) {
                       [](const Json& each) { return each["effect"] == "NoExecute"; });
 }
 
-const Json& condition_of(const Json& object, const std::string& type) {
+const Json& condition_of(const Json& object, std::string_view type) {
   static const Json kAbsent;
   for (const Json& each : field(object, {"status", "conditions"})) {
-    if (each["type"] == type) return each;
+    if (text(each, {"type"}) == type) return each;
   }
   return kAbsent;
 }

@@ -91,7 +91,7 @@ std::int64_t gpus_of(const Json& pod);
 std::string node_of(const Json& pod);
 
 /// Returns null if the object has no such condition.
-const Json& condition_of(const Json& object, const std::string& type);
+const Json& condition_of(const Json& object, std::string_view type);
 inline bool is_true(const Json& object, const std::string& condition) {
   return text(condition_of(object, condition), {"status"}) == "True";
 }
