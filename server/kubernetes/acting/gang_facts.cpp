@@ -101,24 +101,33 @@ bool could_evict_for_quota(const Mirror& mirror, const core::WorkloadState& gang
          (outranks_others && queue->preemption.within_queue != kNever);
 }
 
-/// Returns true if a pod selects a node that has a taint which it does not tolerate.
-bool selects_tainted_node(const Mirror& mirror, const core::Workload& workload) {
-  bool found = false;
-  mirror.nodes().for_each([&](const topology::NodeRecord& node) {
-    if (found || node.taints.empty() || !node.usable()) return;
-    topology::Toleration everything;
-    everything.op = topology::TolerationOperator::kExists;
-    for (const solver::PodSet& pods : workload.gang.pod_sets) {
-      const auto is_closed = [&](const topology::Taint& taint) {
-        return !mirror.queues().tolerates(taint, pods.filter);
-      };
-      const bool is_selected = topology::test_node(node, pods.filter, {everything}).cause ==
-                               topology::FilterCause::kNone;
-      found =
-          found || (is_selected && std::any_of(node.taints.begin(), node.taints.end(), is_closed));
-    }
+/// Returns true if the pods select a usable node whose taints they all tolerate, or if `tolerated`
+/// is false, one that has a taint which they do not tolerate.
+bool selects_node(const Mirror& mirror, const solver::PodSet& pods, bool tolerated) {
+  topology::Toleration everything;
+  everything.op = topology::TolerationOperator::kExists;
+  const auto tolerates = [&](const topology::Taint& taint) {
+    return mirror.queues().tolerates(taint, pods.filter);
+  };
+  return mirror.nodes().any_of([&](const topology::NodeRecord& node) {
+    return node.usable() && std::ranges::all_of(node.taints, tolerates) == tolerated &&
+           topology::test_node(node, pods.filter, {everything}).cause ==
+               topology::FilterCause::kNone;
   });
-  return found;
+}
+
+bool selects_tainted_node(const Mirror& mirror, const solver::PodSet& pods) {
+  return selects_node(mirror, pods, false);
+}
+
+/// Returns true if the pods cannot start without a toleration, however much room there is.
+bool lacks_toleration(const Mirror& mirror, const solver::PodSet& pods) {
+  const auto has_closed_nodes = [&](const topology::Amount& each) {
+    const topology::Taint* taint = mirror.nodes().taint_with_key(each.resource);
+    return taint != nullptr && !mirror.queues().tolerates(*taint, pods.filter);
+  };
+  return std::ranges::any_of(pods.request, has_closed_nodes) ||
+         (!selects_node(mirror, pods, true) && selects_tainted_node(mirror, pods));
 }
 
 }  // namespace
@@ -149,18 +158,13 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
 bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang, bool outranks_others) {
   if (gang.reason == core::Reason::kGated) return gang.workload->held_by_template;
   if (ingest::control_of(*gang.workload).may_lack_gate) return false;
+  const std::vector<solver::PodSet>& pod_sets = gang.workload->gang.pod_sets;
   if (gang.reason == core::Reason::kNodeSelector || gang.reason == core::Reason::kAffinity)
-    return selects_tainted_node(mirror, *gang.workload);
+    return std::ranges::any_of(pod_sets, std::bind_front(selects_tainted_node, std::cref(mirror)));
   if (gang.reason != core::Reason::kTopologyFit &&
       !could_evict_for_quota(mirror, gang, outranks_others))
     return gang.reason == core::Reason::kTaint;
-  for (const solver::PodSet& pods : gang.workload->gang.pod_sets) {
-    for (const topology::Amount& each : pods.request) {
-      const topology::Taint* taint = mirror.nodes().taint_with_key(each.resource);
-      if (taint != nullptr && !mirror.queues().tolerates(*taint, pods.filter)) return true;
-    }
-  }
-  return false;
+  return std::ranges::any_of(pod_sets, std::bind_front(lacks_toleration, std::cref(mirror)));
 }
 
 bool makes_all_pods_at_once(const core::Workload& workload) {

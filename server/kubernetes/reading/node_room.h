@@ -2,6 +2,7 @@
 // NodeRoom: the nodes of a cluster, and what pods use of each. It has one owner.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <set>
 #include <unordered_map>
@@ -68,6 +69,10 @@ class NodeRoom {
     for (const auto& [name, node] : nodes_) {
       if (node.bare) visit(equipped(node));
     }
+  }
+  bool any_of(const std::function<bool(const topology::NodeRecord&)>& test) const {
+    return std::ranges::any_of(
+        nodes_, [&](const auto& each) { return each.second.bare && test(equipped(each.second)); });
   }
 
   /// Returns the name of the node with that hostname, or the hostname if there is none.

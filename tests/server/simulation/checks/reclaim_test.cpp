@@ -56,6 +56,22 @@ TEST_F(Reclaims, ASuspendedJobGetsItsQuotaBackIfOnlyItsPodsTolerateTheNodes) {
   EXPECT_THAT(running("owner"), SizeIs(4));
 }
 
+TEST_F(Reclaims, ASuspendedJobGetsItsQuotaBackIfTheTaintIsNotNamedAfterAResource) {
+  const Json taint{{"key", "example.com/pool"}, {"effect", "NoSchedule"}};
+  for (const auto& [name, node] : FakeApiServer::Objects(server.all("nodes")))
+    server.patch("nodes", name, {{"spec", {{"taints", Json::array({taint})}}}});
+  workloads.inject("", [](Json& pod) {
+    pod["spec"]["tolerations"].push_back({{"key", "example.com/pool"}, {"operator", "Exists"}});
+  });
+  add_queue("a", 16, true);
+  add_queue("b", 0, true);
+  serve();
+  start_job({.name = "borrower", .pods = 2, .queue = "b"});
+  ASSERT_THAT(running("borrower"), SizeIs(2));
+  start_job({"owner", 4, Way::kSuspend});
+  EXPECT_THAT(running("owner"), SizeIs(4));
+}
+
 TEST_F(Reclaims, TheGangSaysThatRacksAreLackingWhicheverFlavorComesFirst) {
   add_rack("s", 4);
   add_queue("a", 16, true);
