@@ -156,7 +156,11 @@ void RestartChecker::check_end(const Json& before, const Json& after, const Run&
   if (run.incomplete_time + 5 * kSecond >= kMaxWait) return network_.pass(kTimeIsUp);
   const bool has_used_up_backoffs = run.backoff_time + 5 * kSecond >= kTimeForBackoffs,
              has_just_failed = past_.workload(name).missed_pod >= horizon - kLongestStop;
-  if (has_used_up_backoffs && has_just_failed) return network_.pass(kBackoffsAreUp);
+  // Further backoffs count like any other time without pods.
+  const bool has_no_time_left =
+      run.incomplete_time + run.backoff_time - kTimeForBackoffs + 5 * kSecond >= kMaxWait;
+  if (has_used_up_backoffs && (has_just_failed || has_no_time_left))
+    return network_.pass(kBackoffsAreUp);
   if (any_node([&](const auto& each) { return past_.node(each).drained >= horizon; }))
     return network_.pass(kDrained);
   if (is_unbindable || is_relabeled) return network_.pass(kCannotStart);
