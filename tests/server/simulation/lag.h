@@ -10,12 +10,12 @@ class Lag {
  public:
   /// Without a fault, the leader has reacted to a change after this time.
   static constexpr std::int64_t kUsual = 2 * kSecond;
+  static constexpr std::int64_t kLongestRetry = 12 * kSecond;
 
   explicit Lag(const EventLoop& loop) : loop_(loop) {}
 
   /// A fault begins now and lasts that long. The leader may then still pause before a retry.
   void add_fault(std::int64_t duration) {
-    constexpr std::int64_t kLongestRetry = 12 * kSecond;
     if (!is_raised()) began_ = loop_.now();
     ends_ = std::max(ends_, loop_.now() + duration + kLongestRetry);
   }

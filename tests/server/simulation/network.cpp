@@ -67,9 +67,9 @@ std::uint64_t Connection::send(Request request, std::function<void(Answer)> done
     delay += network_.page_time;
     network_.lag.add_fault(delay);
   }
-  const auto arrive = [this, id,
+  const auto arrive = [this, id, sent = loop_.now(),
                        pending = std::make_shared<std::optional<Request>>(std::move(request))] {
-    if (const auto taken = std::exchange(*pending, std::nullopt)) deliver(id, *taken);
+    if (const auto taken = std::exchange(*pending, std::nullopt)) deliver(id, *taken, sent);
   };
   if (fails(late_rate, 40 * kSecond)) {
     answer_after(loop_.between(0, 20 * kSecond), id, {0, "", "connection reset"});
@@ -80,10 +80,10 @@ std::uint64_t Connection::send(Request request, std::function<void(Answer)> done
   return id;
 }
 
-void Connection::deliver(std::uint64_t id, const Request& request) {
+void Connection::deliver(std::uint64_t id, const Request& request, std::int64_t sent) {
   if (request.verb == "watch") return open_watch(id, request);
-  if (loop_.percent(network_.rates.repeated)) call(request);
-  Answer answer = call(request);
+  if (loop_.percent(network_.rates.repeated)) serve(request, sent);
+  Answer answer = serve(request, sent);
   if (fails(network_.rates.lost_response)) answer = {0, "", "connection reset"};
   answer_after(latency(), id, std::move(answer));
 }
@@ -93,12 +93,14 @@ std::optional<Answer> Connection::refusal(const Request& request) {
     return loop_.percent(50) ? Answer{429, "", "too many requests", kSecond}
                              : Answer{500, "", "internal error"};
   if (network_.denies_releases &&
-      (request.resource == "pods" || request.resource == "pods/binding") && !request.body.empty())
+      (request.resource == "pods" || request.resource == "pods/binding") && !request.body.empty()) {
+    network_.denied_release = loop_.now();
     return Answer{422, "", "denied by a change freeze"};
+  }
   return network_.intercept ? network_.intercept(request) : std::nullopt;
 }
 
-Answer Connection::call(Request request) {
+Answer Connection::serve(Request request, std::int64_t sent) {
   const std::optional<Answer> refused = refusal(request);
   if (refused && network_.refusals_are_faults) network_.lag.add_fault(0);
   if (request.verb == "get" && request.resource == "pods") ++network_.pod_reads;
@@ -109,6 +111,7 @@ Answer Connection::call(Request request) {
       request.resource.starts_with("provisioningrequests"))
     request.path += "?dryRun=All";
   network_.serves_replica = true;
+  network_.sent = sent;
   network_.client = process_.identity();
   network_.serves_deletion = request.verb == "delete";
   Answer answer = refused       ? *refused

@@ -71,12 +71,14 @@ struct Network {
   std::function<std::optional<Answer>(const Request&)> intercept = {};
   Lag lag{loop};
   Findings findings = {};
-  bool serves_replica = false;      // A request of a replica is taking effect.
-  bool serves_deletion = false;     // That request is a DELETE.
-  std::string client = {};          // This is the identity of that replica.
-  bool denies_releases = false;     // An admission policy denies changes to pods.
-  bool denies_gangs = false;        // The `intercept` forbids writes of Gangs.
-  bool refusals_are_faults = true;  // They extend the lag.
+  bool serves_replica = false;              // A request of a replica is taking effect.
+  bool serves_deletion = false;             // That request is a DELETE.
+  std::int64_t sent = 0;                    // The replica sent it at this time.
+  std::string client = {};                  // This is the identity of that replica.
+  bool denies_releases = false;             // An admission policy denies changes to pods.
+  std::int64_t denied_release = INT64_MIN;  // It has last done so at this time.
+  bool denies_gangs = false;                // The `intercept` forbids writes of Gangs.
+  bool refusals_are_faults = true;          // They extend the lag.
   bool sends_bookmarks = true;
   std::int64_t pod_lag = 0;      // Each replica hears of pods this much later.
   std::int64_t standby_lag = 0;  // A standby hears of pods this much later.
@@ -95,7 +97,7 @@ class Connection final : public kubernetes::ApiClient {
 
   using ApiClient::send;
   std::uint64_t send(Request request, std::function<void(Answer)> done) override;
-  Answer call(Request request) override;
+  Answer call(Request request) override { return serve(std::move(request), loop_.now()); }
   void cancel(std::uint64_t id) override { open_.erase(id); }
   void stop() override { open_.clear(); }
 
@@ -107,7 +109,8 @@ class Connection final : public kubernetes::ApiClient {
   /// Returns true with that chance in percent, and then records a fault of that duration.
   bool fails(std::int64_t chance, std::int64_t duration = 0);
   std::optional<Answer> refusal(const Request& request);
-  void deliver(std::uint64_t id, const Request& request);
+  void deliver(std::uint64_t id, const Request& request, std::int64_t sent);
+  Answer serve(Request request, std::int64_t sent);
   void open_watch(std::uint64_t id, const Request& request);
   void answer_after(std::int64_t delay, std::uint64_t id, Answer answer);
 

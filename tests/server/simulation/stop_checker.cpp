@@ -25,6 +25,8 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
                    1},
     kPodsUnknown{"stop", "the preemptor is suspended, and its pods differ from its template", 2.5},
     kRoomNotHeld{"stop", "no room is held, by the profile or in a delegated queue", 3},
+    kRefusedLate{"stop", "a late refusal by Kueue takes the preemptor's admission back", 0.1},
+    kDeniedWithoutNode{"stop", "releases are denied, and the node of the pod is deleted", 0.1},
     kScaledAway{"stop", "the owner has already scaled the pod away", 0.2},
     kLateWrite{"stop", "a delayed write has admitted or evicted a workload, or released a pod",
                0.5};
@@ -85,6 +87,10 @@ void StopChecker::follow_gang(const Json& before, const Json& after) {
 void StopChecker::follow(const std::string& resource, const Json& before, const Json& after) {
   // An earlier pod of that name may have had a Gang of its own.
   if (resource == "pods" && before.is_null()) statements_.erase(name_of(after));
+  const bool is_refused_late =
+      resource == "workloads" && is_true(before, "QuotaReserved") &&
+      text(condition_of(after, "QuotaReserved"), {"reason"}) == "Misconfigured";
+  if (is_refused_late) refused_late_[name_of(after)] = loop_.now();
   if (!network_.serves_replica || is_idle_check(before)) return;
   if (resource == "gangs") {
     follow_gang(before, after);
@@ -97,6 +103,10 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
         text(owner, {"kind"}) == "StatefulSet" && index_of(before) >= size_of(owner);
     const std::string reason = is_surplus ? statements_[app_of(before)].reason : "";
     if (reason == "Withdrawn" || reason == "NodeFailures") return network_.pass(kScaledAway);
+    const bool has_lost_node = server_.get("nodes", node_of(before)).is_null();
+    const bool seems_denied = network_.denied_release >= loop_.now() - Lag::kLongestRetry;
+    if (has_lost_node && seems_denied && statements_[app_of(before)].reason == "Withdrawn")
+      return network_.pass(kDeniedWithoutNode);
     const bool is_own_gang = statements_.contains(name_of(before));
     const std::string group = "group-of-" + app_of(before);  // It owns the Gang of a deleted Job.
     const std::string& gang_owner = is_own_gang ? name_of(before)
@@ -261,8 +271,10 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
   Preemption in_cohort = stop;
   for (const auto& [name, past] : past_.workloads()) {
     const bool is_named = named.empty() || named.find("-" + name + "-") != std::string::npos;
-    const bool is_late = is_named && !named.empty() && stated.has_ended &&
-                         past.started_pod >= stated.began && network_.lag.is_raised();
+    const bool has_started_since =
+        past.started_pod >= (stated.has_ended ? stated.began : network_.sent);
+    const bool is_late =
+        is_named && !named.empty() && has_started_since && network_.lag.is_raised();
     if (is_late) return network_.pass(kLateWrite);
     if (!is_named || past.waited < stop.horizon) continue;
     if (may_preempt(past, past_.workload(victim), stated.horizon)) stop.preemptors.push_back(name);
@@ -343,9 +355,23 @@ bool StopChecker::may_borrow_unwritten(const std::string& victim) {
          past_.charged_gpus()[queue] + gpus > nominal_gpus(server_.get("clusterqueues", queue));
 }
 
+/// The preemptor may also have evicted a gang of the victim's queue whose admission was never
+/// written. Only the promise names that gang.
+bool StopChecker::has_borrowed_for_withdrawn(const Preemption& stop, const Statement& stated) {
+  const std::string& queue = *past_.workload(stop.victim).queues.begin();
+  std::int64_t gpus = past_.charged_gpus()[queue] + past_.gpus_freed_since(queue, stop.time);
+  for (const std::string& key : awaited_[stop.preemptors[0]].since(stated.began)) {
+    const WorkloadPast& other = past_.workload(workload_of(key));
+    const bool has_only_waited = other.waited == kStill && other.waited_since < stated.began;
+    if (has_only_waited && other.queues.contains(queue)) gpus += other.most_gpus;
+  }
+  return gpus > nominal_gpus(server_.get("clusterqueues", queue));
+}
+
 /// The leader counts the quota of a gang from its decision on, and writes the Gang a moment later.
 void StopChecker::check_later_borrower(const Preemption& stop, const Statement& stated) {
-  if (!may_preempt(past_.workload(stop.preemptors[0]), past_.workload(stop.victim), stop.time))
+  if (!may_preempt(past_.workload(stop.preemptors[0]), past_.workload(stop.victim), stop.time) &&
+      !has_borrowed_for_withdrawn(stop, stated))
     return network_.report(3, stop.victim + " is stopped, although its queue does not borrow");
   network_.pass(kChargeUnseen);
   follow_up(stop, stated);
@@ -494,6 +520,7 @@ bool StopChecker::have_rules_changed(const Preemption& stop, const std::string& 
 std::optional<Verdict> StopChecker::loss_of_room(const Preemption& stop,
                                                  const std::string& preemptor) {
   const WorkloadPast& own = past_.workload(preemptor);
+  if (refused_late_[preemptor] >= stop.time) return kRefusedLate;
   if (own.suspended >= stop.horizon && stop.unlike_template.contains(preemptor))
     return kPodsUnknown;
   std::optional<Verdict> verdict;

@@ -57,6 +57,7 @@ class StopChecker {
   void check_displacement(const std::string& victim, const Statement& stated);
   void follow_up(const Preemption& stop, const Statement& stated);
   bool may_borrow_unwritten(const std::string& victim);
+  bool has_borrowed_for_withdrawn(const Preemption& stop, const Statement& stated);
   void check_later_borrower(const Preemption& stop, const Statement& stated);
   void note_promise(const Json& gang);
   void note_lacking_quota();
@@ -79,6 +80,7 @@ class StopChecker {
   /// These say by workload when each node was last promised to it, and when it last lacked quota.
   std::map<std::string, LastTimes> promised_, admitted_;
   LastTimes lacked_quota_;
+  LastTimes refused_late_;  // Kueue has taken back the admission of these Workloads.
   std::map<std::string, LastTimes> awaited_;  // by preemptor or its pod, and the victim's key
   /// With reclaimIgnoresBudgets, the last victim of a preemptor is deleted later than the others.
   LastTimes budget_ignored_at_;
