@@ -4,7 +4,9 @@
 Its typed models raise an error for a field that is missing or has the wrong type.
 """
 
+import json
 import sys
+from urllib import request
 
 from kubernetes import client, watch
 
@@ -15,14 +17,21 @@ assert len(client.CoreV1Api(api).list_node(limit=2).items) == 2
 
 jobs = client.BatchV1Api(api)
 container = {"name": "main", "image": "app", "resources": {"limits": {"nvidia.com/gpu": "4"}}}
-job = {
-    "metadata": {"name": "typed", "labels": {"run": 7}},
-    "spec": {
-        "parallelism": 2.0,
-        "template": {"spec": {"restartPolicy": "Never", "containers": [container]}},
-    },
+template = {"spec": {"restartPolicy": "Never", "containers": [container]}}
+jobs.create_namespaced_job("ml", {"metadata": {"name": "typed"}, "spec": {"template": template}})
+
+# The client refuses to send these types, but it must be able to read what others have sent.
+loose = {
+    "metadata": {"name": "loose", "labels": {"run": 7}},
+    "spec": {"parallelism": 2.0, "template": template},
 }
-jobs.create_namespaced_job("ml", job)
+request.urlopen(
+    request.Request(
+        f"{sys.argv[1]}/apis/batch/v1/namespaces/ml/jobs",
+        json.dumps(loose).encode(),
+        {"Content-Type": "application/json"},
+    )
+).close()
 listed = jobs.list_namespaced_job("ml", label_selector="run=7")
 assert [(each.metadata.labels, each.spec.parallelism) for each in listed.items] == [
     ({"run": "7"}, 2)
