@@ -46,22 +46,36 @@ std::string values_cell(std::string values) {
   return values;
 }
 
+/// Error messages give a path with positions in lists, and the manual names the keys of a profile
+/// without "profiles.".
+std::string path_in_table(std::string_view written) {
+  std::string path;
+  bool is_in_brackets = false;
+  for (const char each : written) {
+    if (each == '[') is_in_brackets = true;
+    if (!is_in_brackets) path += each;
+    if (each == ']') is_in_brackets = false;
+  }
+  return belongs_in_profile(path) ? "profiles." + path : path;
+}
+
 }  // namespace
 
-Result<std::string> explain(std::string_view path) {
+Result<std::string> explain(std::string_view written) {
+  const std::string path = path_in_table(written);
   std::string text;
   std::vector<std::string> known;
   for (const Explained& each : all_fields()) {
     known.push_back(each.path);
     const bool shown = path.empty() ? each.path.find('.') == std::string::npos
-                                    : (each.path + ".").starts_with(std::string(path) + ".");
+                                    : (each.path + ".").starts_with(path + ".");
     if (shown)
       text += each.path + (each.values.empty() ? "" : "  (" + each.values + ")") + "\n    " +
               each.about + "\n";
   }
   if (!text.empty()) return text;
-  return fail(ErrorCode::kNotFound, "the configuration has no field \"" + std::string(path) + "\"" +
-                                        did_you_mean(path, known));
+  return fail(ErrorCode::kNotFound, "the configuration has no field \"" + std::string(written) +
+                                        "\"" + did_you_mean(path, known));
 }
 
 std::string reference_markdown() {

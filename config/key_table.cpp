@@ -40,4 +40,9 @@ void for_each_key(const std::function<void(const Key&, const std::string&)>& vis
   visit_below(root_key(), "", visit);
 }
 
+bool belongs_in_profile(std::string_view path) {
+  const std::string_view key = path.substr(0, path.find('.'));
+  return root_key().find(key) == nullptr && root_key().find("profiles")->find(key) != nullptr;
+}
+
 }  // namespace tessera::config

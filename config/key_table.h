@@ -11,5 +11,7 @@ namespace tessera::config {
 const Key& root_key();
 /// Calls `visit` with each key below the root that is no alias, and with its path.
 void for_each_key(const std::function<void(const Key&, const std::string&)>& visit);
+/// Returns true if the path begins with a key that only a profile has.
+bool belongs_in_profile(std::string_view path);
 
 }  // namespace tessera::config

@@ -56,6 +56,12 @@ const Key* Key::find(std::string_view key) const {
 void read_entry(const Key& map, const Given& given, reader::Value entry, Item at) {
   if (const Key* key = map.find(entry.key()))
     return read_key(*key, {given.file, entry, given.child(entry.key()).field}, at);
+  const std::string name(entry.key());
+  if (const std::size_t dot = name.find('.'); dot != name.npos && map.find(name.substr(0, dot))) {
+    given.child(name).require(false, "a key has no dots: write " + name.substr(dot + 1) +
+                                         " below the key " + name.substr(0, dot));
+    return;
+  }
   std::vector<std::string> names(map.keys.size());
   std::transform(map.keys.begin(), map.keys.end(), names.begin(), std::mem_fn(&Key::name));
   given.file.unknown(entry, given.field, names);

@@ -46,6 +46,10 @@ void SettingsReader::object(const reader::Object& object) {
       given.for_each([this](const Given& profile) { read_profile(profile); });
     } else if (given.field == "profile") {
       given.require(false, "unknown field: select a profile with profileRules: [{profile: NAME}]");
+    } else if (belongs_in_profile(given.field)) {
+      given.require(false,
+                    "this is a key of a profile: put it into an entry of profiles, and select "
+                    "that with profileRules");
     } else if (given.field != "apiVersion" && given.field != "kind") {
       read_entry(root_key(), all, each, {loaded_.settings});
     }

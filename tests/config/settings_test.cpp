@@ -396,6 +396,38 @@ TEST(Keys, EachCanBeExplainedAndItsMisspellingIsRefused) {
   EXPECT_GT(keys, 150);
 }
 
+TEST(Keys, AreExplainedAsMessagesAndTheManualNameThem) {
+  for (const ProfileField& field : profile_fields()) {
+    const std::string path = "profiles." + field.path;
+    EXPECT_EQ(explain(field.path).value_or("none"), *explain(path));
+    EXPECT_EQ(explain("profiles[12]." + field.path).value_or("none"), *explain(path));
+  }
+  EXPECT_EQ(explain("topologies[0].levels[].spares").value_or("none"),
+            *explain("topologies.levels.spares"));
+  EXPECT_EQ(explain("algorithm.tree").error().message,
+            "the configuration has no field \"algorithm.tree\" (did you mean "
+            "\"profiles.algorithm.trees\"?)");
+}
+
+TEST(Keys, ThatAreCopiedFromTheManualGetTheirRightPlace) {
+  const std::string in_profile =
+      "this is a key of a profile: put it into an entry of profiles, and select that with "
+      "profileRules";
+  const std::pair<const char*, std::string> cases[] = {
+      {"replacement: {maxWait: 5m}", in_profile},
+      {"replacement.maxWait: 5m", in_profile},
+      {"kubernetes.bindTimeout: 5m",
+       "a key has no dots: write bindTimeout below the key kubernetes"},
+      {"profiles: [{name: a, replacement.maxWait: 5m}]",
+       "a key has no dots: write maxWait below the key replacement"},
+      {"example.com: 1", "unknown field"}};
+  for (const auto& [body, message] : cases) {
+    const std::vector<Error> errors = parse(body).errors;
+    ASSERT_EQ(errors.size(), 1u) << body;
+    EXPECT_EQ(errors[0].message, message) << body;
+  }
+}
+
 TEST(Keys, EveryDurationTakesBothForms) {
   for_each_key([&](const Key& key, const std::string& path) {
     if (key.form.type != Form::Type::kDuration) return;
