@@ -95,6 +95,24 @@ TEST(Docs, ShowWhatTheCommandsPrint) {
   EXPECT_GE(compared, 10u);
 }
 
+TEST(Docs, ShowConfigurationsThatAreValid) {
+  const std::string fence = "```yaml\n";
+  const std::string head = fence + "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\n";
+  const Scratch scratch;
+  std::size_t checked = 0;
+  for (const std::string& page : manual_pages()) {
+    const std::string text = read_file(source_file(page));
+    for (std::size_t at = text.find(head); at != std::string::npos; at = text.find(head, at)) {
+      at += fence.size();
+      const std::string file = text.substr(at, text.find("```", at) - at);
+      const Answer answer = tessera({"config", "check", scratch.file("config.yaml", file)});
+      EXPECT_EQ(answer.exit, 0) << page << "\n" << answer.err;
+      ++checked;
+    }
+  }
+  EXPECT_GE(checked, 9u);
+}
+
 /// "app/main.cpp: main()" in a page: a file or folder, and the name after it, if there is one.
 struct Mention {
   std::string file, name;
