@@ -57,7 +57,8 @@ void read_entry(const Key& map, const Given& given, reader::Value entry, Item at
   if (const Key* key = map.find(entry.key()))
     return read_key(*key, {given.file, entry, given.child(entry.key()).field}, at);
   const std::string name(entry.key());
-  if (const std::size_t dot = name.find('.'); dot != name.npos && map.find(name.substr(0, dot))) {
+  const std::size_t dot = name.find('.');
+  if (dot != std::string::npos && map.find(name.substr(0, dot))) {
     given.child(name).require(false, "a key has no dots: write " + name.substr(dot + 1) +
                                          " below the key " + name.substr(0, dot));
     return;
