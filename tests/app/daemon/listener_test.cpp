@@ -60,7 +60,8 @@ TEST_F(Listeners, IdleConnectionsDoNotKeepAHealthCheckOut) {
   scratch.file("config.yaml",
                "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\nserver: {address: '" + host +
                    ":7272', metricsAddress: '" + host +
-                   ":9272', limits: {maxConnections: 4, requestTimeout: 1h}}\n");
+                   ":9272', limits: {maxConnections: 4, requestTimeout: 1h}}\nstore: {dataDir: " +
+                   data + "}\n");
   ASSERT_TRUE(start()) << log;
   sockaddr_in address{AF_INET, htons(9272), {inet_addr(host.c_str())}, {}};
   std::vector<int> idle;

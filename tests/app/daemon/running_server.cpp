@@ -60,6 +60,10 @@ void RunningServer::configure(const std::string& server, const std::string& rest
 }
 
 bool RunningServer::start(std::vector<std::string> command) {
+  if (!read_file(config).contains("dataDir")) {
+    log = "the configuration lacks store.dataDir, so the server would use the machine's own folder";
+    return false;
+  }
   if (command.empty()) command = {TESSERA_BINARY, "serve", "--config", config};
   std::vector<char*> words;
   for (std::string& each : command) words.push_back(each.data());
