@@ -170,14 +170,14 @@ std::string_view field_table_of(std::string_view group, std::string_view kind) {
 }
 
 const FieldTree* field_tree_of(std::string_view table) {
-  static const FieldTree::Groups kGroups = all_groups();
+  static const FieldTree::Groups kAllGroups = all_groups();
   static std::mutex mutex;
   static std::map<const char*, FieldTree> trees;
   if (table.empty()) return nullptr;
   const std::lock_guard lock(mutex);
   auto found = trees.find(table.data());
   if (found == trees.end())
-    found = trees.emplace(table.data(), FieldTree::parse(table, kGroups)).first;
+    found = trees.emplace(table.data(), FieldTree::parse(table, kAllGroups)).first;
   return &found->second;
 }
 
