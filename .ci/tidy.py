@@ -27,6 +27,7 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / "tesser
 CACHE_SECONDS = 30 * 86400
 CLANG, TIDY = "clang++-22", "clang-tidy-22"
 EXEMPT = {ROOT / line for line in (ROOT / ".ci/tidy-exempt").read_text().splitlines()}
+PREDATED = set((ROOT / ".ci/tidy-predated").read_text().splitlines())
 
 
 @dataclass
@@ -82,6 +83,14 @@ def library_flag() -> str:
     return f"--gcc-install-dir={Path(output('g++', '-print-libgcc-file-name').strip()).parent}"
 
 
+def has_only_predated_findings(report: str) -> bool:
+    """Returns true if each error is from a check that is newer than the file in which it stands."""
+    errors = [line for line in report.splitlines() if "error: " in line]
+    finding = re.compile(rf"{re.escape(str(ROOT))}/([^:]+):.* \[([a-z-]+),-warnings-as-errors\]")
+    found = [finding.fullmatch(line) for line in errors]
+    return bool(found) and all(each and f"{each[1]} {each[2]}" in PREDATED for each in found)
+
+
 def findings(group: Group, deadline: float | None) -> str:
     flags = [*group.flags, library_flag()]
     tidy = [TIDY, "--quiet", "--checks=-bugprone-suspicious-include"]
@@ -96,7 +105,8 @@ def findings(group: Group, deadline: float | None) -> str:
     for command in commands:
         timeout = None if deadline is None else max(0.0, deadline - time.time())
         done = subprocess.run(command, capture_output=True, text=True, timeout=timeout)
-        if done.returncode != 0:
+        is_excused = done.returncode == 1 and has_only_predated_findings(done.stdout)
+        if done.returncode != 0 and not is_excused:
             found += done.stdout or done.stderr or f"{command[0]} ended with {done.returncode}\n"
     return found
 
@@ -130,7 +140,7 @@ def main() -> int:
         if mark.stat().st_mtime < time.time() - CACHE_SECONDS:
             mark.unlink()
     version = re.findall(r"version \S+", output(TIDY, "--version"))[0]
-    rules = version + (ROOT / ".clang-tidy").read_text()
+    rules = version + (ROOT / ".clang-tidy").read_text() + "".join(sorted(PREDATED))
     paths = [Path(each).resolve() for each in options.paths] or [ROOT]
     chosen = [
         group
