@@ -21,7 +21,8 @@ PACKAGES := libc6-dev binutils ninja-build ccache pkgconf libtbb-dev libjemalloc
   libhwy-dev libgtest-dev libgmock-dev libbenchmark-dev
 LIBRARIES := $(filter %-dev libjs-%,$(PACKAGES))
 # The packages that `check`, `clients`, `format`, `lint`, `sanitize`, `soak` and `tsan` need besides.
-DEV_PACKAGES := git clang-22 clang-tidy-22 libclang-rt-22-dev clang-format shellcheck curl
+# The sanitizers need the symbolizer of llvm-22 for their reports and suppressions.
+DEV_PACKAGES := git clang-22 clang-tidy-22 libclang-rt-22-dev llvm-22 clang-format shellcheck curl
 
 .DEFAULT_GOAL := help
 .PHONY: help deps dev-deps program demo install package dist cross-test e2e docs test crash streams histories clients bench bench-serve format check lint sanitize soak tsan clean
