@@ -17,7 +17,10 @@ generated(tessera.bash ${CMAKE_INSTALL_DATADIR}/bash-completion/completions comp
 
 install(TARGETS tessera COMPONENT program)
 # Debian's C++ runtime is older than the compiler, so the program brings its own. The build folder has it at the same relative path.
-set_target_properties(tessera PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/tessera" BUILD_WITH_INSTALL_RPATH ON)
+# Under ThreadSanitizer it keeps the usual search path, which leads to the instrumented CAF.
+if(NOT TESSERA_SANITIZE MATCHES thread)
+  set_target_properties(tessera PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/tessera" BUILD_WITH_INSTALL_RPATH ON)
+endif()
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/lib/tessera)
 foreach(library libstdc++.so.6 libgcc_s.so.1)
   set(copy ${CMAKE_BINARY_DIR}/lib/tessera/${library})
