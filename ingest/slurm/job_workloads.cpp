@@ -235,9 +235,13 @@ core::Workload JobWorkloads::workload_of(Job& job) {
   for (Error& fault : job.invalid) {
     fault.where.file = job.where.file;
     fault.where.object = workload.origin.kind + " " + kNamespace + "/" + job.name;
-    if (fault.where.line == 0)
+    if (job.variables.contains(fault.where.field)) {
+      fault.where.line = 0;
+      fault.where.field = job.variables[fault.where.field];
+    } else if (fault.where.line == 0) {
       fault.where.line =
           job.lines.contains(fault.where.field) ? job.lines[fault.where.field] : job.where.line;
+    }
   }
   for (const solver::PodSet& pods : workload.gang.pod_sets) {
     PodResources resources;

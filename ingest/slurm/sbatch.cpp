@@ -231,12 +231,14 @@ void SbatchOptions::add_environment() {
       "TIMELIMIT=time TRES_PER_TASK";
   for (const std::string& entry : split(kVariables, " ")) {
     const std::vector<std::string> names = split(entry, "=");
-    const char* value = std::getenv(("SBATCH_" + names[0]).c_str());
+    const std::string variable = "SBATCH_" + names[0];
+    const char* value = std::getenv(variable.c_str());
     if (value == nullptr) continue;
     std::string option = "--" + lower_case(names.back());
     std::replace(option.begin(), option.end(), '_', '-');
     const bool is_plain = option == "--exclusive" && std::string_view(value) == "exclusive";
     add({option + "=" + (is_plain ? "" : value)}, 1);
+    variables_[option] = variable;
   }
 }
 
@@ -288,6 +290,7 @@ Job& SbatchOptions::submit(Site& site, const std::string& script, int line) cons
   if (record_["hold"].given()) job.held_by = "--hold";
   for (const char* key : {"nodes", "ntasks", "segment", "time", "partition", "gres", "mem"})
     job.lines[record_[key].key] = record_[key].line;
+  job.variables = variables_;
   if (fault_) job.invalid.push_back(*fault_);
   try {
     read_shape(record_, job);

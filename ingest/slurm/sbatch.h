@@ -5,6 +5,7 @@
 // refuse makes the job Invalid. Nothing of a script is run.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -32,6 +33,7 @@ class SbatchOptions {
   std::size_t add_option(const std::vector<std::string>& words, std::size_t at, int line);
 
   Record record_;
+  std::map<std::string, std::string> variables_;  // See Job::variables.
   std::set<std::string> not_honoured_;
   std::optional<Error> fault_;
 };

@@ -130,6 +130,7 @@ struct Job {
   std::optional<std::int64_t> planned_start;  // 0 means that Slurm has not said when.
   bool has_id = false, of_history = false;
   std::map<std::string, int> lines;                 // of its options
+  std::map<std::string, std::string> variables;     // the SBATCH_* that set each option
   std::vector<std::pair<Symbol, Amounts>> running;  // by host
   bool gres_unknown = false;                        // of `running`
   std::string held_by;

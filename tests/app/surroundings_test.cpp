@@ -34,6 +34,19 @@ TEST_F(SlurmSite, VariablesOverrideTheScript) {
   EXPECT_EQ(options(script, "SBATCH_GPUS_PER_NODE=8").out, "");
 }
 
+TEST_F(SlurmSite, AWrongVariableIsNamedInPlaceOfALine) {
+  const std::string script = "#SBATCH --nodes=2 --time=5 --partition=old\n";
+  for (const std::string name :
+       {"SBATCH_TIMELIMIT", "SBATCH_PARTITION", "SBATCH_MEM_PER_NODE", "SBATCH_EXCLUSIVE"}) {
+    const std::string errors = options(script, name + "=wrong").err;
+    EXPECT_THAT(errors, HasSubstr(name + ": Invalid value: \"wrong\""));
+    EXPECT_THAT(errors, Not(HasSubstr("train.sh:1")));
+  }
+  const std::string errors = options("#SBATCH --time=wrong\n", "SBATCH_PARTITION=new").err;
+  EXPECT_THAT(errors, HasSubstr("train.sh:2"));
+  EXPECT_THAT(errors, HasSubstr("--time: Invalid value"));
+}
+
 TEST_F(SlurmSite, NoNodesAreNamedAfterAnErrorInTheInput) {
   scratch.file("jobs.json", R"({"jobs": [{"job_id": 1, "nod)");
   const Answer answer = options("#SBATCH --nodes=2\n");
