@@ -295,17 +295,24 @@ bool Checker::may_grow_in_place(const Json& pod) {
          free_quota(charged_[name_of(pod)], used) >= kGpusPerNode - gpus_of(pod);
 }
 
+/// The waiting pods of a StatefulSet may be larger than its present template.
+std::int64_t Checker::gpus_per_pod(const Json& owner) {
+  std::int64_t gpus = gpus_of(workloads_.next_pod(owner, 0));
+  for (const std::string& name : workloads_.pods_of(name_of(owner)))
+    gpus = std::max(gpus, gpus_of(server_.get("pods", name)));
+  return gpus;
+}
+
 bool Checker::fits(const Json& owner, Usage& used) {
   const Json pod = workloads_.next_pod(owner, 0);
   const std::string& queue = text(owner, {"metadata", "labels", kQueueLabel});
-  std::int64_t gpus = gpus_of(pod);
+  const std::int64_t gpus = gpus_per_pod(owner);
   for (const std::string& name : workloads_.pods_of(name_of(owner))) {
     const Json& each = server_.get("pods", name);
     // A Job that a user has resumed keeps such pods if its controller misses the suspension.
     const bool is_foreign = is_live(each) && node_of(each).empty() && !is_gated(each) &&
                             text(each, {"spec", "schedulerName"}) != "tessera";
     if (is_terminating(each) || is_foreign) return false;
-    gpus = std::max(gpus, gpus_of(each));
   }
   if (workloads_.is_limited(name_of(owner)) || server_.get("localqueues", queue).is_null() ||
       free_quota(queue, used) < least_pods(owner) * gpus)
@@ -368,7 +375,7 @@ bool Checker::could_reclaim(const Json& owner, Usage used, std::span<const Borro
 
 void Checker::check_reclaim(const Json& owner, const Json& gang, Holders holders, Usage& used) {
   const std::string& queue = text(owner, {"metadata", "labels", kQueueLabel});
-  const std::int64_t gpus = least_pods(owner) * gpus_of(workloads_.next_pod(owner, 0));
+  const std::int64_t gpus = least_pods(owner) * gpus_per_pod(owner);
   const bool is_within_quota = !server_.get("clusterqueues", queue).is_null() &&
                                !text(queues_[queue], {"spec", "cohortName"}).empty() &&
                                std::max(used.by_queue[queue], past_.charged_gpus()[queue]) + gpus <=
@@ -407,7 +414,7 @@ void Checker::check_preemption(const Json& owner, const Json& gang, Holders hold
   }
   if (victims == 0) return;
   const FitTest fits_then = [&](Usage& taken) {
-    return taken.by_queue[queue] + least_pods(owner) * gpus_of(pod) <=
+    return taken.by_queue[queue] + least_pods(owner) * gpus_per_pod(owner) <=
                nominal_gpus(queues_[queue]) &&
            fits(owner, taken);
   };

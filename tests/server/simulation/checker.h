@@ -90,6 +90,7 @@ class Checker {
   /// Returns true if the holders can have reserved hosts without which the test fails.
   bool can_hold_back(Holders holders, const Usage& used, const FitTest& fits);
   std::int64_t free_quota(const std::string& queue, Usage& used);
+  std::int64_t gpus_per_pod(const Json& owner);
   bool fits(const Json& owner, Usage& used);
   std::vector<Borrower> borrowers(const std::string& queue, std::int64_t below_gpus);
   bool could_reclaim(const Json& owner, Usage used, std::span<const Borrower> borrowers);
