@@ -77,8 +77,10 @@ struct Network {
   std::string client = {};                  // This is the identity of that replica.
   bool denies_releases = false;             // An admission policy denies changes to pods.
   std::int64_t denied_release = INT64_MIN;  // It has last done so at this time.
-  bool denies_gangs = false;                // The `intercept` forbids writes of Gangs.
-  bool refusals_are_faults = true;          // They extend the lag.
+  /// Returns true if the leader may not have tried again since such a denial.
+  bool seems_to_deny() const { return denied_release >= loop.now() - Lag::kLongestRetry; }
+  bool denies_gangs = false;        // The `intercept` forbids writes of Gangs.
+  bool refusals_are_faults = true;  // They extend the lag.
   bool sends_bookmarks = true;
   std::int64_t pod_lag = 0;      // Each replica hears of pods this much later.
   std::int64_t standby_lag = 0;  // A standby hears of pods this much later.

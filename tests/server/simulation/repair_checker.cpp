@@ -204,12 +204,12 @@ void RepairChecker::check_passed_over(const std::string& node, const Json& damag
 }
 
 /// The two Gangs of one decision are written in any order. A new leader writes a Gang only after
-/// it has fenced its pods, which a change freeze prevents.
+/// it has fenced its pods, which a change freeze prevents until the next retry after its end.
 void RepairChecker::await_record(const std::string& gang, std::int64_t since,
                                  const std::string& rack, const std::string& violation) {
   const bool is_inherited = number(server_.get("gangs", gang), {"status", "term"}) <
                             number(server_.get("leases", "tessera"), {"spec", "leaseTransitions"});
-  const bool is_frozen = is_inherited && network_.denies_releases;
+  const bool is_frozen = is_inherited && (network_.denies_releases || network_.seems_to_deny());
   network_.loop.after(Lag::kUsual, [=, this] {
     if (is_frozen) return await_record(gang, since, rack, violation);
     // If the node is still held, it has room for both.

@@ -104,8 +104,8 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     const std::string reason = is_surplus ? statements_[app_of(before)].reason : "";
     if (reason == "Withdrawn" || reason == "NodeFailures") return network_.pass(kScaledAway);
     const bool has_lost_node = server_.get("nodes", node_of(before)).is_null();
-    const bool seems_denied = network_.denied_release >= loop_.now() - Lag::kLongestRetry;
-    if (has_lost_node && seems_denied && statements_[app_of(before)].reason == "Withdrawn")
+    if (has_lost_node && network_.seems_to_deny() &&
+        statements_[app_of(before)].reason == "Withdrawn")
       return network_.pass(kDeniedWithoutNode);
     const bool is_own_gang = statements_.contains(name_of(before));
     const std::string group = "group-of-" + app_of(before);  // It owns the Gang of a deleted Job.
