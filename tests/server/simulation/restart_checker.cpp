@@ -68,6 +68,8 @@ void RestartChecker::look() {
     // It may have run for a moment and restarted since its admission.
     if (is_new && is_admitted(gang))
       run.incomplete_time = run.backoff_time = loop_.now() - admitted_at_[name];
+    // Its admission may also have ended since the last look, while its pods still run.
+    if (is_new && !is_admitted(gang) && left_at_.contains(name)) run.left = left_at_[name];
     run.stopped = running > 0 ? kStill : std::min(run.stopped, loop_.now());
     if (is_admitted(gang)) note_admitted(job, gang, run);
     check_return(job, gang, run);
@@ -115,6 +117,7 @@ void RestartChecker::follow(const std::string& resource, const Json& before, con
   recovering_.erase(owner_of(before));
   if (field(after, {"status", "recovering"}) == true) recovering_.insert(owner_of(after));
   if (!is_admitted(before) && is_admitted(after)) admitted_at_[name_of(after)] = loop_.now();
+  if (is_admitted(before) && !is_admitted(after)) left_at_[name_of(before)] = loop_.now();
   const auto found = runs_.find(owner_of(before));
   if (found == runs_.end() || !is_admitted(before)) return;
   const auto admitted_at = [](const Json& gang) {

@@ -49,9 +49,9 @@ class RestartChecker {
   FakeApiServer& server_ = network_.server;
   Workloads& workloads_;
   ClusterPast& past_;
-  std::map<std::string, Run> runs_;                  // by Job
-  std::map<std::string, std::int64_t> admitted_at_;  // by Gang
-  std::set<std::string> recovering_;                 // The Gangs of these Jobs say so.
+  std::map<std::string, Run> runs_;                            // by Job
+  std::map<std::string, std::int64_t> admitted_at_, left_at_;  // by Gang
+  std::set<std::string> recovering_;                           // The Gangs of these Jobs say so.
 };
 
 }  // namespace tessera::simulation
