@@ -175,6 +175,9 @@ void GangActors::count_gang(const live::GangPtr& gang, bool comes) {
   if (!gang || gang->deactivated || (!gang->waits() && !(gang->promise && gang->promise->grows)))
     return;
   count(shared_.queued, gang->workload->key());
+  if (gang->reason == core::Reason::kQuota)
+    count(awaiting_quota_,
+          std::tuple(gang->cluster_queue, gang->workload->priority, gang->workload->uid));
   if (!gang->promise) return;
   if (!gang->stored)
     count(promised_, std::pair(gang->workload->key(), record_name(*gang->workload).key()));
@@ -182,7 +185,21 @@ void GangActors::count_gang(const live::GangPtr& gang, bool comes) {
     count(shared_.awaited, std::pair(victim, gang->workload->key()));
 }
 
+/// A suspended job may be resumed once it has a victim, and nothing else about it changes then.
+void GangActors::wake_first_preemptors(const core::WorkloadState& admitted) {
+  const std::string& queue = admitted.cluster_queue;
+  const std::int64_t own = admitted.workload->priority, lowest = shared_.lowest_priority(queue);
+  if (own >= lowest) return;
+  for (auto each = awaiting_quota_.lower_bound({queue, own + 1, ""}); each != awaiting_quota_.end();
+       ++each) {
+    const auto& [its_queue, priority, uid] = *each;
+    if (its_queue != queue || priority > lowest) return;
+    wake(uid, false);
+  }
+}
+
 void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {
+  if (after && after->admission) wake_first_preemptors(*after);
   count_gang(before, false);
   count_gang(after, true);
   const core::WorkloadState& gang = *(after ? after : before);

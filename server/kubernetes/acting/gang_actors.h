@@ -6,6 +6,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <tuple>
 #include <unordered_map>
 
 #include "server/kubernetes/acting/gang_actor.h"
@@ -48,6 +49,7 @@ class GangActors {
                            const core::WorkloadState& other) const;
   void follow(const std::string& key, bool inherited = false);
   void count_gang(const live::GangPtr& gang, bool comes);
+  void wake_first_preemptors(const core::WorkloadState& admitted);
   void for_each_of(const std::string& uid, const std::function<void(GangActor&)>& call);
 
   const ActorPtr parent_;
@@ -62,6 +64,8 @@ class GangActors {
   std::set<std::string> guarded_;
   /// Each pair has the key of a preemptor, and that of its Gang or of a victim's Gang.
   std::multiset<std::pair<std::string, std::string>> promised_, victims_;
+  /// Each entry has the queue, the priority and the uid of a gang that waits for quota.
+  std::multiset<std::tuple<std::string, std::int64_t, std::string>> awaiting_quota_;
 };
 
 }  // namespace tessera::kubernetes

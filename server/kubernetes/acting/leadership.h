@@ -63,10 +63,13 @@ struct Leadership {
   /// Each pair has the queue and the priority of an admitted gang.
   std::multiset<std::pair<std::string, std::int64_t>> priorities = {};
 
+  /// Returns INT64_MAX if the queue has no admitted gang.
+  std::int64_t lowest_priority(const std::string& queue) const {
+    const auto lowest = priorities.lower_bound({queue, INT64_MIN});
+    return lowest != priorities.end() && lowest->first == queue ? lowest->second : INT64_MAX;
+  }
   bool has_lower_priority(const core::WorkloadState& gang) const {
-    const auto lowest = priorities.lower_bound({gang.cluster_queue, INT64_MIN});
-    return lowest != priorities.end() &&
-           *lowest < std::pair(gang.cluster_queue, gang.workload->priority);
+    return lowest_priority(gang.cluster_queue) < gang.workload->priority;
   }
 
   /// Returns true if the preemptor still needs the victim's room. Other gangs wait for that room

@@ -264,6 +264,26 @@ TEST_F(Victims, ASuspendedJobOnTaintedNodesIsResumedOnlyIfItCouldPreemptForQuota
   EXPECT_THAT(running("urgent"), SizeIs(2));
 }
 
+TEST_F(Victims, APreemptorSearchesAgainIfAGangThatItAwaitsBecomesActiveAgain) {
+  add_job({"held", 2});
+  add_job({"low", 2});
+  serve();
+  const std::set<std::string> pods = running("low");
+  refuse({"update", "/gangs/"}, 500);
+  set_active("held", false);
+  run(1);
+  add_job(urgent(4));
+  run(2);
+  set_active("held", true);
+  run(2);
+  allow_all();
+  run(3);
+  EXPECT_THAT(says("held"), StartsWith("Admitted"));
+  EXPECT_EQ(running("low"), pods);
+  run(60);
+  EXPECT_THAT(running("urgent"), SizeIs(4));
+}
+
 /// The budget allows both evictions when they are decided, and none when they arrive.
 struct RefusedVictims : Victims {
   RefusedVictims() {
