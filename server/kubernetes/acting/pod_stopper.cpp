@@ -111,7 +111,9 @@ Directive PodStopper::cancellation(const core::WorkloadState& gang, bool was_blo
   // The scheduler may choose the gang again at once.
   turn_ = {};
   if (!was_blocked) progress_.since(Wait::kStop) = 0;
-  const bool breaks_other_promise = !shared_.is_awaited(gang) && shared_.is_in_a_promise(gang);
+  const bool has_preemptor =
+      gang.eviction != EvictionReason::kDeactivated && shared_.is_awaited(gang);
+  const bool breaks_other_promise = !has_preemptor && shared_.is_in_a_promise(gang);
   if (was_blocked) {
     spared_until_ =
         calls_.now() + doubled(4 * shared_.settings.bind_timeout,

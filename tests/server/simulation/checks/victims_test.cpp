@@ -264,6 +264,23 @@ TEST_F(Victims, ASuspendedJobOnTaintedNodesIsResumedOnlyIfItCouldPreemptForQuota
   EXPECT_THAT(running("urgent"), SizeIs(2));
 }
 
+TEST_F(Victims, ASuspendedJobOnTaintedNodesIsResumedWhenALowerPriorityGetsQuota) {
+  taint_gpu_nodes();
+  add_job({"first", 1, Way::kGate, "a", kGpusPerNode, "high"});
+  add_job({"second", 1, Way::kGate, "a", kGpusPerNode, "high"});
+  add_queue("a", 8);
+  serve();
+  add_job(urgent(2, Way::kSuspend));
+  add_job({"low", 1});
+  run(10);
+  workloads.finish_job("first");
+  run(10);
+  ASSERT_THAT(running("low"), SizeIs(1));
+  workloads.finish_job("second");
+  run(30);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
+}
+
 TEST_F(Victims, APreemptorSearchesAgainIfAGangThatItAwaitsBecomesActiveAgain) {
   add_job({"held", 2});
   add_job({"low", 2});
