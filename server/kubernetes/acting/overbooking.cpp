@@ -10,7 +10,19 @@ namespace {
 
 using UseByHost = std::map<topology::Symbol, topology::Amounts, topology::ByText>;
 
-/// Returns false if the queue had less available.
+void add_pods(const core::Workload& workload, bool adds_hosts, UseByHost& use) {
+  for (const core::PodSetAssignment& held : workload.status.admission->pod_sets) {
+    const solver::PodSet* pods = ingest::find_pod_set(workload, held.name);
+    if (pods == nullptr || !held.names_hosts()) continue;
+    for (const auto domain : held.domains) {
+      if (adds_hosts || use.contains(domain.values.back()))
+        use[domain.values.back()].add(topology::without_locks(pods->request).times(domain.pods));
+    }
+  }
+}
+
+}  // namespace
+
 bool add_quota(const core::Admission& admission, core::Ledger& ledger) {
   const std::optional<core::QuotaNode> queue = ledger.queue(admission.cluster_queue);
   if (!queue) return true;
@@ -25,19 +37,6 @@ bool add_quota(const core::Admission& admission, core::Ledger& ledger) {
   }
   return fits;
 }
-
-void add_pods(const core::Workload& workload, bool adds_hosts, UseByHost& use) {
-  for (const core::PodSetAssignment& held : workload.status.admission->pod_sets) {
-    const solver::PodSet* pods = ingest::find_pod_set(workload, held.name);
-    if (pods == nullptr || !held.names_hosts()) continue;
-    for (const auto domain : held.domains) {
-      if (adds_hosts || use.contains(domain.values.back()))
-        use[domain.values.back()].add(topology::without_locks(pods->request).times(domain.pods));
-    }
-  }
-}
-
-}  // namespace
 
 std::string overbooked_by(const core::WorkloadState& gang,
                           const std::unordered_map<std::string, live::GangPtr>& gangs,

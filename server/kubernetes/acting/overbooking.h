@@ -9,6 +9,9 @@
 
 namespace tessera::kubernetes {
 
+/// Charges the admission to its queue. Returns false if the queue had less available.
+bool add_quota(const core::Admission& admission, core::Ledger& ledger);
+
 /// Returns the quota or the node that has no room for the gang, or an empty text. It visits every
 /// gang, and does not count pods that belong to none.
 std::string overbooked_by(const core::WorkloadState& gang,

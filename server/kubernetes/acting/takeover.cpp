@@ -6,6 +6,7 @@
 
 #include "ingest/kinds/registry.h"
 #include "ingest/workloads/workload_admission.h"
+#include "server/kubernetes/acting/overbooking.h"
 #include "server/kubernetes/acting/repair_terms.h"
 #include "server/objects/members.h"
 #include "topology/nodes/locks.h"
@@ -182,11 +183,13 @@ std::vector<core::Order> adoptions(const Mirror& mirror,
   for (const auto& [key, record] : mirror.records()) last_term = std::max(last_term, record.term);
   std::vector<core::Order> orders;
   Booked booked;
+  core::Ledger quota = mirror.queues().unused_quota();
   for (const auto& [released, term, key] : order) {
     core::WorkloadState gang = *gangs.at(key);
     const Members& members = mirror.members(gang.workload->uid);
     auto& adoption = std::get<core::GangOrder>(
         orders.emplace_back(adoption_of_record(mirror, mirror.records().at(key), gang)));
+    if (adoption.admission && adoption.evicting && released) add_quota(*adoption.admission, quota);
     if (!adoption.admission || adoption.evicting) continue;
     const auto held = std::make_shared<core::Admission>(
         core::with_all_runs(*gang.workload, {}, *adoption.admission));
@@ -199,8 +202,10 @@ std::vector<core::Order> adoptions(const Mirror& mirror,
     const core::Admission& kept =
         adoption.admission->has_open_slots() && !released ? *adoption.admission : *held;
     // A deposed leader may have written it after its successor gave the quota to another gang.
-    adoption.evicting =
-        (!has_begun && term < last_term) || !book(kept, members, mirror.nodes(), has_begun, booked);
+    const bool may_be_late = !released && term < last_term;
+    const bool has_quota = add_quota(*held, quota);
+    adoption.evicting = (may_be_late && (!has_begun || !has_quota)) ||
+                        !book(kept, members, mirror.nodes(), has_begun, booked);
   }
   adopt_from_predecessors(mirror, gangs, orders);
   return orders;

@@ -160,6 +160,33 @@ TEST_F(Restart, TheGangKeepsItsNodesIfTheLastLeaderHasNotWrittenItsGang) {
   expect_one_admission(4);
 }
 
+TEST_F(Restart, TheLateWriteOfADeposedLeaderDoesNotOverbookTheQuota) {
+  add_queue("a", 8);
+  add_job({"first", 2});
+  serve();
+  Json late = server.all("gangs").begin()->second;
+  ASSERT_EQ(late["status"]["requeueState"]["progress"]["ran"], true);
+  workloads.limit_pods("first", 0);
+  set_active("first", false);
+  run(10);
+  fail_over();
+  for (const char* node : {"r-0", "r-1"})
+    server.patch("nodes", node, {{"spec", {{"unschedulable", true}}}});
+  add_job({"second", 2});
+  run(10);
+  replicas.back().terminate();
+  run(1);
+  for (const char* node : {"r-0", "r-1"})
+    server.patch("nodes", node, {{"spec", {{"unschedulable", nullptr}}}});
+  server.put("gangs", late);
+  workloads.patch("first", {{"spec", {{"suspend", false}}}});
+  workloads.limit_pods("first", INT64_MAX);
+  serve();
+  run(20);
+  EXPECT_THAT(running("second"), SizeIs(2));
+  EXPECT_THAT(says("first"), StartsWith("Waiting Quota"));
+}
+
 TEST_F(Restart, TheGangStaysInOneRackIfTheNodeOfItsLastPodRegistersAgain) {
   add_job({"train", 2});
   add_job({"rest", 2});
