@@ -122,6 +122,21 @@ std::vector<Json> RepairChecker::pods_of_open_slots(const Json& gang) {
   return pods;
 }
 
+/// Returns true if the slices that run in the rack leave too few of its nodes for the pod's slice.
+bool RepairChecker::is_too_small(const std::string& rack, const Json& pod) {
+  const std::int64_t slice = number(pod, {"metadata", "annotations", kSliceAnnotation});
+  if (slice == 0 || gpus_of(pod) < kGpusPerNode) return false;
+  std::set<std::string> slices;
+  for (const std::string& name : workloads_.pods_of(app_of(pod))) {
+    const Json& each = server_.get("pods", name);
+    if (is_running(each) && rack_of(server_.get("nodes", node_of(each))) == rack)
+      slices.insert(part_of(each));
+  }
+  const std::int64_t nodes = std::ranges::count_if(
+      server_.all("nodes"), [&](const auto& each) { return rack_of(each.second) == rack; });
+  return nodes < (std::ssize(slices) + 1) * slice;
+}
+
 /// Counts the open slots that may need a node of that rack and hold none. A held node that another
 /// gang takes does not count as held.
 std::int64_t RepairChecker::unserved_slots(const Json& gang, const std::string& rack,
@@ -132,7 +147,7 @@ std::int64_t RepairChecker::unserved_slots(const Json& gang, const std::string& 
   }
   for (const Json& pod : pods_of_open_slots(gang)) {
     const std::set<std::string> racks = required_racks(gang, pod);
-    if (!racks.empty() && !racks.contains(rack)) ++pods_elsewhere;
+    if (racks.empty() ? is_too_small(rack, pod) : !racks.contains(rack)) ++pods_elsewhere;
   }
   return open_slots_of(gang) - held_here - std::max(held_elsewhere, pods_elsewhere);
 }

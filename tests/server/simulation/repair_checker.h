@@ -23,6 +23,7 @@ class RepairChecker {
   void check_passed_over(const std::string& node, const Json& damaged,
                          const std::string& violation);
   std::vector<Json> pods_of_open_slots(const Json& gang);
+  bool is_too_small(const std::string& rack, const Json& pod);
   std::int64_t unserved_slots(const Json& gang, const std::string& rack, const std::string& taken);
   bool could_use(const Json& damaged, const Json& node, const Json& taker);
   std::set<std::string> required_racks(const Json& damaged, const Json& pod);
