@@ -258,6 +258,40 @@ std::vector<SliceRestart> restarting_slices(const GangView& view, const SlotMatc
   return states;
 }
 
+std::vector<bool> slots_beside_orphans(const GangView& view, const SlotMatching& matching) {
+  const auto is_orphan = [&](const ObservedPod& pod) {
+    return pod.state == ObservedPod::State::kReleased && view.node_of(pod.host) == nullptr;
+  };
+  if (std::ranges::none_of(view.pods, is_orphan)) return {};
+  using Domain = std::tuple<std::string_view, std::string_view, std::int64_t>;
+  const std::vector<std::vector<SharedDomain>> rules = shared_domains(view.workload->gang);
+  const auto domains_of = [&](std::size_t pod_set, std::int64_t rank) {
+    std::vector<Domain> domains;
+    for (const SharedDomain& rule : rules[pod_set])
+      domains.emplace_back(rule.level.view(), rule.owner, rank / rule.size);
+    return domains;
+  };
+  std::set<Domain> undecided;
+  for (const ObservedPod& pod : view.pods) {
+    for (std::size_t p = 0; is_orphan(pod) && p < rules.size(); ++p) {
+      if (pod.pod_set == kNoPosition || pod.pod_set == p)
+        undecided.insert_range(domains_of(p, pod.rank));
+    }
+  }
+  const std::vector<Slot>& slots = matching.slots;
+  for (std::size_t s = 0; s < slots.size(); ++s) {
+    const std::size_t pod = matching.pod_of[s];
+    if (pod == kNoPosition || view.pods[pod].state == ObservedPod::State::kWaiting) continue;
+    for (const Domain& domain : domains_of(slots[s].pod_set, slots[s].rank))
+      undecided.erase(domain);
+  }
+  std::vector<bool> marked(slots.size());
+  for (std::size_t s = 0; s < slots.size(); ++s)
+    marked[s] = std::ranges::any_of(domains_of(slots[s].pod_set, slots[s].rank),
+                                    [&](const Domain& each) { return undecided.contains(each); });
+  return marked;
+}
+
 std::map<std::size_t, NodeLabels> disputed_domains(const GangView& view,
                                                    const SlotMatching& matching) {
   struct Vote {

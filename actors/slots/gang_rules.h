@@ -77,6 +77,11 @@ enum class SliceRestart : std::uint8_t {
 /// The result has an entry for each slot, or is empty if no slice restarts.
 std::vector<SliceRestart> restarting_slices(const GangView& view, const SlotMatching& matching);
 
+/// A deleted node may register again with its pod, which then decides the domain of its slice or
+/// group. This marks the slots that must share a domain with such a pod and with no other pod that
+/// runs. The result is empty if no pod is on a deleted node.
+std::vector<bool> slots_beside_orphans(const GangView& view, const SlotMatching& matching);
+
 using NodeLabels = decltype(topology::NodeFilter::node_selector);
 
 /// Nodes can change their domain. Where slots that must share a domain no longer do, this returns

@@ -33,7 +33,8 @@ class SlotReviewer {
         slots_(match_.slots),
         freed_(slots_.size()),
         disputed_(disputed_domains(view, match_)),
-        restarts_(restarting_slices(view, match_)) {
+        restarts_(restarting_slices(view, match_)),
+        beside_orphan_(slots_beside_orphans(view, match_)) {
     out_.changed = match_.changed;
     out_.seated = out_.sound = view.left_out;
     for (std::size_t i = 0; i < view.pods.size(); ++i) {
@@ -149,6 +150,7 @@ class SlotReviewer {
     const NodeSpace room = stays && is_paid ? view_.take_room(i, slot.host) : NodeSpace::kNever;
     if (room != NodeSpace::kNever) {
       charge(slot, *pod.shape);
+      if (!beside_orphan_.empty() && beside_orphan_[s]) return PodStep::kAwaitOrphan;
       return room == NodeSpace::kNow ? PodStep::kRelease : PodStep::kAwaitRoom;
     }
     if (pod.has_own_nodes && !slot.wanted) in_the_way_.insert(slot.pod_set);
@@ -255,7 +257,7 @@ class SlotReviewer {
 
   SlotReview finish() {
     out_.needs_whole_view =
-        out_.changed || view_.sheds || !disputed_.empty() ||
+        out_.changed || view_.sheds || !disputed_.empty() || !beside_orphan_.empty() ||
         std::count(out_.steps.begin(), out_.steps.end(), PodStep::kAwaitSlot) > 0;
     for (std::size_t s = 0; s < slots_.size(); ++s) {
       if (freed_[s]) continue;
@@ -282,6 +284,7 @@ class SlotReviewer {
   std::vector<bool> freed_;
   const std::map<std::size_t, NodeLabels> disputed_;
   const std::vector<SliceRestart> restarts_;
+  const std::vector<bool> beside_orphan_;
   std::map<std::size_t, const std::vector<topology::Toleration>*> tolerations_;  // by pod set
   std::map<std::size_t, std::vector<topology::Toleration>> expected_;  // for those without a pod
   /// By pod set, this is the filter of a waiting pod that selects the same nodes as before.

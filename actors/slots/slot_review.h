@@ -18,8 +18,9 @@ enum class PodStep : std::uint8_t {
   kStop,       // The gang has lost its slot.
   kAwaitRoom,  // Terminating pods of others use its node.
   kAwaitPredecessor,
-  kAwaitHost,   // Its slot is open.
-  kAwaitSlice,  // Its slice restarts, and another slot of that is open.
+  kAwaitHost,    // Its slot is open.
+  kAwaitSlice,   // Its slice restarts, and another slot of that is open.
+  kAwaitOrphan,  // A pod on a deleted node may still decide its domain.
   kAwaitSlot,
 };
 

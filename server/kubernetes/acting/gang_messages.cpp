@@ -46,6 +46,8 @@ Trouble delay_of(const Pod& pod, core::PodStep step) {
     return {core::Reason::kPartial, "it has more pods than slots, so " + who + " waits"};
   if (step == core::PodStep::kAwaitRoom || step == core::PodStep::kAwaitPredecessor)
     return {core::Reason::kTerminating, who + " waits for a pod that is terminating on its node"};
+  if (step == core::PodStep::kAwaitOrphan)
+    return {core::Reason::kNodeHealth, who + " waits until a pod on a deleted node is gone"};
   if (pod.runs() && !pod.bound) return {core::Reason::kUnbound, unbound_text(pod)};
   return {};
 }

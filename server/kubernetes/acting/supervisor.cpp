@@ -35,11 +35,6 @@ bool any_runs(const Members& pods) {
                      [](const auto& each) { return each.second->runs(); });
 }
 
-bool shares_a_domain(const solver::Gang& gang) {
-  const std::vector<std::vector<core::SharedDomain>> rules = core::shared_domains(gang);
-  return std::any_of(rules.begin(), rules.end(), [](const auto& each) { return !each.empty(); });
-}
-
 /// Returns true if the gang cannot be admitted without a slot.
 bool needs_a_slot(solver::Gang gang, const core::GangFacts& facts) {
   core::leave_out_finished(facts, nullptr, gang);
@@ -418,10 +413,7 @@ Directive Supervisor::go_on(const core::WorkloadState& gang, const core::NextSte
       counts_as_ready(mirror_, gang, slots_, census_, only_batch_jobs))
     return {order_to(What::kStarted)};
   Directive out{.holds = true, .fence = pods_to_fence(slots_)};
-  // A deleted node may register again with its pod, which then decides the gang's domain.
-  const bool may_split = census_.on_deleted_node && shares_a_domain(gang.workload->gang);
-  const bool can_start =
-      !census_.lacks_pods && !(condition.restarts && condition.lacks_slots) && !may_split;
+  const bool can_start = !census_.lacks_pods && !(condition.restarts && condition.lacks_slots);
   out.releases = out.fence.empty() && (condition.runs || can_start);
   if (next.step != GangStep::kRecall) return out;
   out.evict = census_.unbound;

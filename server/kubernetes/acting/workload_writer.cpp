@@ -203,8 +203,9 @@ void WorkloadWriter::release(const SlotTracker& slots, const core::Admission& he
   bool all = true;
   for (std::size_t i = 0; i < review.steps.size(); ++i) {
     const Pod& pod = *slots.pods()[i];
-    if (together && review.steps[i] == kRelease) all = all && is_current(pod);
-    if (review.steps[i] == kAwaitRoom || review.steps[i] == kAwaitPredecessor) all = false;
+    const core::PodStep step = review.steps[i];
+    if (together && step == kRelease) all = all && is_current(pod);
+    if (step == kAwaitRoom || step == kAwaitPredecessor || step == kAwaitOrphan) all = false;
   }
   const bool is_nominated = nominate(slots, together);
   if (is_nominated) clear_nodes(slots);

@@ -207,6 +207,29 @@ TEST_F(Restart, TheGangStaysInOneRackIfTheNodeOfItsLastPodRegistersAgain) {
   EXPECT_THAT(running("train"), Contains(survivor));
 }
 
+TEST_F(Restart, ASliceStaysInOneRackIfTheNodeOfItsLastPodRegistersAgain) {
+  Json job = job_manifest({"train", 4});
+  job["spec"]["template"]["metadata"]["annotations"] = {
+      {"kueue.x-k8s.io/podset-slice-required-topology", kRackLabel}, {kSliceAnnotation, "2"}};
+  server.put("jobs", job);
+  serve();
+  add_rack("s", 2);
+  const std::string failed = node(pod("train", 0)), survivor = pod("train", 1);
+  const Json old = server.get("nodes", node(survivor));
+  controllers.set_orphan_delay(40 * kSecond);
+  controllers.set_gpus(failed, 0);
+  run(5);
+  server.erase("nodes", name_of(old));
+  run(20);
+  EXPECT_THAT(says("train"), HasSubstr("waits until a pod on a deleted node is gone"));
+  server.put("nodes", old);
+  run(10);
+  controllers.set_gpus(failed, kGpusPerNode);
+  run(10);
+  EXPECT_THAT(nodes("train"), ElementsAre("r-0", "r-1", "r-2", "r-3"));
+  EXPECT_THAT(running("train"), Contains(survivor));
+}
+
 TEST_F(Restart, RunningWholeForMaxWaitRenewsTheTimeWithoutAWrite) {
   train_beside_backlog(4);
   crash_for(400);
