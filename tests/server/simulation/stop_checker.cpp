@@ -360,7 +360,7 @@ bool StopChecker::may_borrow_unwritten(const std::string& victim) {
 bool StopChecker::has_borrowed_for_withdrawn(const Preemption& stop, const Statement& stated) {
   const std::string& queue = *past_.workload(stop.victim).queues.begin();
   std::int64_t gpus = past_.charged_gpus()[queue] + past_.gpus_freed_since(queue, stop.time);
-  for (const std::string& key : awaited_[stop.preemptors[0]].since(stated.began)) {
+  for (const std::string& key : awaited_[stop.preemptors[0]].since(stated.began - Lag::kUsual)) {
     const WorkloadPast& other = past_.workload(workload_of(key));
     const bool has_only_waited = other.waited == kStill && other.waited_since < stated.began;
     if (has_only_waited && other.queues.contains(queue)) gpus += other.most_gpus;
