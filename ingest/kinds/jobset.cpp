@@ -159,6 +159,24 @@ JobProgress jobset_progress(reader::Value status) {
   return progress;
 }
 
+/// An evicted pod costs at most one restart. To be safe, this counts the restarts that a rule
+/// ignores, and assumes that a rule which fails the JobSet would match.
+std::int64_t spare_restarts(reader::Value jobset) {
+  const reader::Value policy = jobset["spec"]["failurePolicy"], status = jobset["status"];
+  for (reader::Value rule = policy["rules"].first(); rule; rule = rule.next()) {
+    if (rule["action"].text() == "FailJobSet") return 0;
+  }
+  const auto count = [](reader::Value number) {
+    return std::clamp<std::int64_t>(number.integer().value_or(0), 0, INT32_MAX);
+  };
+  std::int64_t used = count(status["restarts"]) + count(status["currentInPlaceRestartAttempt"]);
+  for (reader::Value job = status["replicatedJobsStatus"].first(); job; job = job.next()) {
+    for (reader::Value each = job["jobRestarts"].first(); each; each = each.next())
+      used += count(each);
+  }
+  return std::max<std::int64_t>(0, count(policy["maxRestarts"]) - used);
+}
+
 /// Nothing unless all its Jobs have one.
 std::optional<std::int64_t> longest_deadline(reader::Value spec) {
   std::optional<std::int64_t> longest;
@@ -253,6 +271,7 @@ void register_jobset(WorkloadKinds& kinds) {
                    .limit = longest_deadline,
                    .status_keys = {"terminalState"},
                    .control = {.controllers = {"jobset.sigs.k8s.io/jobset-controller"},
+                               .spare_failures = spare_restarts,
                                .claims_field = "volumeClaimPolicies",
                                .is_batch = true}});
 }

@@ -27,6 +27,7 @@ Json job_set_manifest(const JobSet::Shape& shape) {
     workers["dependsOn"].push_back({{"name", role["name"]}, {"status", "Complete"}});
   }
   set["spec"]["replicatedJobs"].push_back(workers);
+  set["spec"]["failurePolicy"]["maxRestarts"] = 1000;
   for (Json& role : set["spec"]["replicatedJobs"]) {
     role["template"]["spec"].erase("suspend");
     role["template"]["spec"]["backoffLimit"] = 0;

@@ -174,6 +174,43 @@ TEST_F(DeadTray, ARestartWithInitializersOnHealthyNodesIsNoRepair) {
   EXPECT_THAT(network.log, Not(HasSubstr("lostNode")));
 }
 
+/// A new rank is released to a tray, which is cordoned before kube-scheduler has bound the rank.
+struct UnboundRank : DeadTray {
+  void cordon_its_tray(const Json& change_of_job_set) {
+    train({Trays::Kind::kJobForEachSlice});
+    server.patch("jobsets", "train", change_of_job_set);
+    const std::string tray = node_of(server.get("pods", *running("train").begin()));
+    controllers.set_unbindable(tray, true);
+    controllers.fail_pods(tray);
+    run(30);
+    server.patch("nodes", tray, {{"spec", {{"unschedulable", true}}}});
+    run(150);
+  }
+};
+
+TEST_F(UnboundRank, CostsAJobSetOneRestartAndNotItsRacks) {
+  cordon_its_tray({{"status", {{"restarts", 999}}}});
+  EXPECT_THAT(running("train"), SizeIs(Trays::kRanks));
+  EXPECT_THAT(events("train"), Not(HasSubstr("BindTimeout")));
+}
+
+struct UnboundRankThatWouldFail : UnboundRank, testing::WithParamInterface<const char*> {};
+
+TEST_P(UnboundRankThatWouldFail, IsNotEvictedAndItsJobSetIsSuspended) {
+  cordon_its_tray(Json::parse(GetParam()));
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction")));
+  EXPECT_THAT(events("train"), HasSubstr("BindTimeout"));
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    JobSets, UnboundRankThatWouldFail,
+    testing::Values(
+        R"({"spec": {"failurePolicy": null}})",
+        R"({"spec": {"failurePolicy": {"rules": [{"name": "fail", "action": "FailJobSet"}]}}})",
+        R"({"status": {"restarts": 1000}})",
+        R"({"status": {"currentInPlaceRestartAttempt": 1000}})",
+        R"({"status": {"restarts": 998, "replicatedJobsStatus": [{"jobRestarts": [1, 1]}]}})"));
+
 TEST_F(DeadTray, AnInitializerThatReturnsWhileNobodyLeadsGetsItsSlot) {
   train({Trays::Kind::kJobSetWithInitializers, Trays::Room::kOtherRack, Trays::Right::kReclaims,
          true, true});
