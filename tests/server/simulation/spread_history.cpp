@@ -108,7 +108,8 @@ class SpreadHistory : public FailoverHistory {
     const std::string rack = rack_held(gang);
     if (rack.empty() || rack == rack_held(before)) return;
     for (const auto& [name, other] : server.all("gangs")) {
-      if (name != name_of(gang) && rack_held(other) == rack && !is_void_for(other, gang))
+      if (name == name_of(gang) || rack_held(other) != rack) continue;
+      if (!is_void_for(other, gang) && !is_void_for(gang, other))
         checker.report(4, name_of(gang) + " is admitted beside its sibling " + name);
     }
   }
