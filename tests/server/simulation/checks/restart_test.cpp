@@ -187,45 +187,51 @@ TEST_F(Restart, TheLateWriteOfADeposedLeaderDoesNotOverbookTheQuota) {
   EXPECT_THAT(says("first"), StartsWith("Waiting Quota"));
 }
 
-TEST_F(Restart, TheGangStaysInOneRackIfTheNodeOfItsLastPodRegistersAgain) {
+/// Of the first two ranks of the Job "train", one loses its GPUs, and the other keeps running while
+/// its Node is deleted. A second rack has room for both.
+struct RestartBesideDeletedNode : Restart {
+  void lose_both_nodes() {
+    add_rack("s", 2);
+    failed = node(pod("train", 0));
+    survivor = pod("train", 1);
+    deleted = server.get("nodes", node(survivor));
+    controllers.set_orphan_delay(40 * kSecond);
+    controllers.set_gpus(failed, 0);
+    run(5);
+    server.erase("nodes", name_of(deleted));
+  }
+  void bring_both_back() {
+    server.put("nodes", deleted);
+    run(10);
+    controllers.set_gpus(failed, kGpusPerNode);
+    run(10);
+  }
+
+  std::string failed, survivor;
+  Json deleted;
+};
+
+TEST_F(RestartBesideDeletedNode, TheGangStaysInOneRackIfTheNodeRegistersAgain) {
   add_job({"train", 2});
   add_job({"rest", 2});
   serve();
-  add_rack("s", 2);
-  const std::string failed = node(pod("train", 0)), survivor = pod("train", 1);
-  const Json old = server.get("nodes", node(survivor));
-  controllers.set_orphan_delay(40 * kSecond);
-  controllers.set_gpus(failed, 0);
-  run(5);
-  server.erase("nodes", name_of(old));
+  lose_both_nodes();
   run(10);
-  server.put("nodes", old);
-  run(10);
-  controllers.set_gpus(failed, kGpusPerNode);
-  run(10);
-  EXPECT_THAT(nodes("train"), testing::UnorderedElementsAre(failed, name_of(old)));
+  bring_both_back();
+  EXPECT_THAT(nodes("train"), testing::UnorderedElementsAre(failed, name_of(deleted)));
   EXPECT_THAT(running("train"), Contains(survivor));
 }
 
-TEST_F(Restart, ASliceStaysInOneRackIfTheNodeOfItsLastPodRegistersAgain) {
+TEST_F(RestartBesideDeletedNode, ASliceStaysInOneRackIfTheNodeRegistersAgain) {
   Json job = job_manifest({"train", 4});
   job["spec"]["template"]["metadata"]["annotations"] = {
       {"kueue.x-k8s.io/podset-slice-required-topology", kRackLabel}, {kSliceAnnotation, "2"}};
   server.put("jobs", job);
   serve();
-  add_rack("s", 2);
-  const std::string failed = node(pod("train", 0)), survivor = pod("train", 1);
-  const Json old = server.get("nodes", node(survivor));
-  controllers.set_orphan_delay(40 * kSecond);
-  controllers.set_gpus(failed, 0);
-  run(5);
-  server.erase("nodes", name_of(old));
+  lose_both_nodes();
   run(20);
   EXPECT_THAT(says("train"), HasSubstr("waits until a pod on a deleted node is gone"));
-  server.put("nodes", old);
-  run(10);
-  controllers.set_gpus(failed, kGpusPerNode);
-  run(10);
+  bring_both_back();
   EXPECT_THAT(nodes("train"), ElementsAre("r-0", "r-1", "r-2", "r-3"));
   EXPECT_THAT(running("train"), Contains(survivor));
 }
