@@ -93,8 +93,8 @@ Key server_key() {
                             "TLS 1.2 also offers the ciphers in CBC mode, for old clients.")})),
        map("auth", "How clients are identified.",
            {text("tokensFile", &Server::tokens_file,
-                 "A file of mode 0600 with lines role:name:sha256:HEX. Without it, every client "
-                 "is an admin.")}),
+                 "A file of mode 0600 with lines role:name:sha256:HEX. Without it, the server "
+                 "serves only its own user, its group and root, each as an admin.")}),
        limits_key(), with(&Key::is_alias, effects_key())});
 }
 

@@ -13,6 +13,7 @@
 #include "app/daemon/certificate_watch.h"
 #include "app/daemon/stop_watchdog.h"
 #include "server/http/clocks.h"
+#include "server/http/peer.h"
 #include "server/http/poster.h"
 #include "server/routes/router.h"
 #include "server/service/log.h"
@@ -76,12 +77,13 @@ class Daemon {
     if (connector_)
       connector_->start(*config_.cluster, config_.settings, *service_, options.liveness);
     for (Router* each : {&api_, &metrics_}) each->serve(service_.get());
-    write_log(
-        LogLevel::kInfo,
-        "ready at " + std::string(config_.tls.certificate.empty() ? "http://" : "https://") +
-            config_.settings.address + ", profile " + config_.setup.profile + ", data in " +
-            config_.settings.data_dir +
-            (config_.settings.tokens_file.empty() ? "; no tokens: every local user is admin" : ""));
+    write_log(LogLevel::kInfo,
+              "ready at " + std::string(config_.tls.certificate.empty() ? "http://" : "https://") +
+                  config_.settings.address + ", profile " + config_.setup.profile + ", data in " +
+                  config_.settings.data_dir +
+                  (config_.settings.tokens_file.empty()
+                       ? "; no tokens: it serves " + http::trusted_peers()
+                       : ""));
     sd_notify(0, "READY=1");
     return {};
   }

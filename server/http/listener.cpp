@@ -17,6 +17,7 @@
 #include <unordered_set>
 
 #include "server/http/clocks.h"
+#include "server/http/peer.h"
 #include "topology/text/wording.h"
 
 namespace tessera::http {
@@ -116,6 +117,11 @@ Result<void> Tls::check() const {
 class Listener::State {
   friend class Listener;
 
+  struct Client {
+    Credentials credentials;  // The connection uses them until it ends.
+    bool is_stranger = true;
+  };
+
   /// One request and its response. It lives as long as libmicrohttpd knows the request.
   struct Exchange {
     State* state;
@@ -182,8 +188,9 @@ class Listener::State {
   }
 
   void admit(MHD_Connection* connection) {
+    const bool is_stranger = !is_trusted_peer(socket_of(connection));
     const std::lock_guard lock(mutex_);
-    connections_[connection] = renewed_;
+    connections_[connection] = {renewed_, is_stranger};
     if (renewed_)
       gnutls_credentials_set(session_of(connection), GNUTLS_CRD_CERTIFICATE, renewed_.get());
     if (!options_.sheds_idle || connections_.size() < options_.connections || deadlines_.empty())
@@ -193,6 +200,11 @@ class Listener::State {
                          [](const auto& a, const auto& b) { return a.second < b.second; });
     shutdown(socket_of(oldest->first), SHUT_RDWR);
     deadlines_.erase(oldest);
+  }
+
+  bool is_of_stranger(MHD_Connection* connection) {
+    const std::lock_guard lock(mutex_);
+    return connections_.at(connection).is_stranger;
   }
 
   void await_request(MHD_Connection* connection) {
@@ -251,6 +263,7 @@ class Listener::State {
       return send(exchange, too_large());
     exchange.request.lacks_certificate =
         !options_.tls.client_authority.empty() && !has_trusted_certificate(exchange.connection);
+    exchange.request.is_of_stranger = is_of_stranger(exchange.connection);
     if (std::optional<Response> refused = handler_.screen(exchange.request))
       refuse(exchange, *std::move(refused));
     return MHD_YES;
@@ -373,7 +386,7 @@ class Listener::State {
   std::mutex mutex_;
   std::unordered_map<MHD_Connection*, std::int64_t> deadlines_;  // of those that owe a request
   Credentials renewed_;  // It is null while the first certificate holds.
-  std::unordered_map<MHD_Connection*, Credentials> connections_;
+  std::unordered_map<MHD_Connection*, Client> connections_;
   std::unordered_set<Exchange*> streams_;
   std::vector<Exchange*> waiting_;  // suspended streams
   std::size_t answering_ = 0;

@@ -25,6 +25,7 @@ struct Request {
   std::string host = {}, origin = {}, fetch_site = {};
   bool over_unix_socket = false;
   bool lacks_certificate = false;  // the listener asks for one, and got none that it trusts
+  bool is_of_stranger = false;     // is_trusted_peer() does not hold for its connection.
 
   /// Empty if it is absent.
   std::string parameter(const std::string& name) const {

@@ -13,6 +13,7 @@
 #include "server/api/api_json.h"
 #include "server/api/discovery.h"
 #include "server/http/clocks.h"
+#include "server/http/peer.h"
 #include "server/routes/browser_guard.h"
 #include "server/routes/page_routes.h"
 #include "server/routes/read_routes.h"
@@ -133,7 +134,8 @@ void Router::configure(config::ServerSettings settings, Tokens tokens) {
   gethostname(machine.data(), HOST_NAME_MAX);
   std::string names = settings.address + " " + settings.metrics_address + " " +
                       settings.allowed_hosts + " " + machine.data();
-  rules_ = std::make_shared<Rules>(Rules{std::move(settings), std::move(tokens), std::move(names)});
+  rules_ = std::make_shared<Rules>(
+      Rules{std::move(settings), std::move(tokens), std::move(names), http::trusted_peers()});
   paid_until_.clear();
 }
 
@@ -165,6 +167,12 @@ api::Answer<Caller> Router::caller_of(const http::Request& request) {
                        "without a token the Host must be an IP address, a name of this machine, or "
                        "one of server.allowedHosts");
   if (open_) return Caller{Role::kViewer, ""};
+  if (now->settings.tokens_file.empty() && request.is_of_stranger) {
+    if (request.path == "/metrics") return Caller{Role::kViewer, ""};
+    return api::refuse(403, "without tokens, this server serves only " + now->own_users +
+                                ": ask its administrator to add you to that group, or to set "
+                                "server.auth.tokensFile and give you a token");
+  }
   if (std::optional<Caller> caller = now->tokens.find(request.token)) return *std::move(caller);
   return api::refuse(401, request.token.empty() ? "a token is needed: Authorization: Bearer TOKEN"
                                                 : "the token is not known");

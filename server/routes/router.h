@@ -51,6 +51,7 @@ class Router : public http::Handler {
     config::ServerSettings settings;
     Tokens tokens;
     std::string own_names;  // for names_this_machine()
+    std::string own_users;  // A server without tokens names them when it refuses another.
   };
   std::shared_ptr<const Rules> rules();
   api::Answer<Caller> caller_of(const http::Request& request);

@@ -27,8 +27,8 @@ struct Caller {
 
 class Tokens {
  public:
-  /// An empty path: everybody is admin. Fails if others than its owner may use the file, except
-  /// that the group may read a file of root.
+  /// With an empty path, each caller is admin. Fails if others than its owner may use the file,
+  /// except that the group may read a file of root.
   static Result<Tokens> read(const std::string& path);
   /// Nothing: the token is not known.
   std::optional<Caller> find(std::string_view token) const;

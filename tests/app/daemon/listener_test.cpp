@@ -2,6 +2,7 @@
 // The listeners of a running server: renewed certificates, ciphers, and idle connections.
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
+#include <sys/fsuid.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -72,6 +73,32 @@ TEST_F(Listeners, IdleConnectionsDoNotKeepAHealthCheckOut) {
   target = {host + ":9272"};
   EXPECT_EQ(call({"GET", "/livez"}).code, 200);
   for (const int each : idle) close(each);
+}
+
+/// Sends a request from a socket of this user. Returns the whole response.
+std::string ask_as(uid_t user, const std::string& host, const std::string& path) {
+  setfsuid(user);  // It applies to this thread alone, and names the owner of a new socket.
+  const int connection = socket(AF_INET, SOCK_STREAM, 0);
+  setfsuid(geteuid());
+  sockaddr_in address{AF_INET, htons(7272), {inet_addr(host.c_str())}, {}};
+  EXPECT_EQ(connect(connection, reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
+  const std::string request = "GET " + path + " HTTP/1.0\r\n\r\n";
+  EXPECT_EQ(write(connection, request.data(), request.size()), std::ssize(request));
+  std::string response(4096, '\0');
+  const ssize_t size = recv(connection, response.data(), response.size(), MSG_WAITALL);
+  close(connection);
+  return response.substr(0, static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
+}
+
+TEST_F(Listeners, WithoutTokensServeNoOtherUser) {
+  constexpr uid_t kOtherUser = 54321;
+  ASSERT_TRUE(start()) << log;
+  EXPECT_THAT(ask_as(geteuid(), host, "/-/snapshot"), HasSubstr(" 200 OK"));
+  if (geteuid() != 0) return;  // Only root can open a socket for another user.
+  for (const char* path : {"/-/snapshot", "/-/dump", "/statez", "/apis/batch/v1/jobs"})
+    EXPECT_THAT(ask_as(kOtherUser, host, path), HasSubstr("add you to that group")) << path;
+  for (const char* path : {"/metrics", "/livez", "/readyz"})
+    EXPECT_THAT(ask_as(kOtherUser, host, path), HasSubstr(" 200 OK")) << path;
 }
 
 }  // namespace
