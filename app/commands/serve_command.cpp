@@ -137,6 +137,9 @@ void add_serve(CLI::App& app, Run& run) {
                     "Check the configuration and the files it names, then exit");
   command->add_flag("--allow-loadtest", flags->serve.allow_loadtest,
                     "Accept `tessera loadtest` while the server holds real workloads");
+  command->add_flag("--drop-effects", flags->serve.drop_effects,
+                    "Give up the effects of a data folder that has used effects.url, if that key "
+                    "is not set");
   command->add_flag("--unsafe-filesystem", flags->serve.unsafe_filesystem,
                     "Allow a data folder on a network file system");
 

@@ -59,6 +59,7 @@ class Daemon {
     ServiceOptions options = hooks.service;
     options.version = TESSERA_VERSION;
     options.allows_load_test = flags_.allow_loadtest;
+    options.drops_effects = flags_.drop_effects;
     options.courier = [this](auto body, auto done) {
       poster_.post(std::move(body), std::move(done));
     };

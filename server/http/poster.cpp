@@ -21,6 +21,7 @@ void Poster::post(std::function<std::string()> body, Done done) {
     }
     exchange.pieces = [](std::string_view) {};
     const std::lock_guard lock(mutex_);
+    if (url_.empty()) return fail(ErrorCode::kNotFound, "effects.url is not set");
     exchange.url = url_;
     exchange.timeout = timeout_;
     return exchange;

@@ -19,7 +19,7 @@ struct ServeFlags {
   std::string config, data_dir, address, profile;
   bool unsafe_filesystem = false;
   std::string kubeconfig = {}, context = {}, mode = {};
-  bool in_cluster = false, allow_loadtest = false;
+  bool in_cluster = false, allow_loadtest = false, drop_effects = false;
   std::string labelled_pod = {};
 
   bool uses_cluster() const { return in_cluster || !kubeconfig.empty(); }

@@ -46,6 +46,7 @@ class Intake {
   void acknowledge(std::uint64_t effect, std::int64_t now, bool rejected) {
     scheduler_->acknowledge(effect, now, rejected);
   }
+  bool has_effects() const { return scheduler_->setup().effects; }
   std::size_t open_effects() const { return scheduler_->open_effects(); }
   std::int64_t next_deadline() const { return scheduler_->next_deadline(); }
   /// As Service::order(). The first call, even without orders, says that the cluster is loaded.

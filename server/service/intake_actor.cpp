@@ -17,15 +17,26 @@ Result<Parcel> IntakeActor::start(std::unique_ptr<Scheduler> scheduler, std::uin
   });
 }
 
-Result<void> IntakeActor::configure(const Setup& setup, const config::ServerSettings& settings) {
+/// A start without the URL may be a mistake. If its effects were dropped, the receiver would keep
+/// pods on nodes that the server gives to other gangs.
+Result<void> IntakeActor::configure(Setup setup, const config::ServerSettings& settings) {
   const Liveness::Turn turn(*shared_.options.liveness);
-  const std::size_t open = intake_->open_effects();
+  const bool has_lost_url =
+      intake_->has_effects() && !setup.effects && setup.role == ClusterRole::kNone;
+  const bool keeps_effects = has_lost_url && !shared_.options.drops_effects;
+  const std::string open =
+      counted(static_cast<std::int64_t>(intake_->open_effects()), "open effect", "open effects");
+  setup.effects = setup.effects || keeps_effects;
   return intake_->configure(setup, settings, shared_.clock.now()).transform([&] {
-    if (open > 0 && !setup.effects)
+    if (keeps_effects) {
       write_log(LogLevel::kWarning,
-                "effects.url is not set, so " +
-                    counted(static_cast<std::int64_t>(open), "open effect is", "open effects are") +
-                    " given up");
+                "effects.url is not set, but this data folder has used it. The server keeps " +
+                    open +
+                    " and all new ones until it is set again, and evicted workloads keep their "
+                    "nodes. To do without effects, start once with --drop-effects");
+    } else if (has_lost_url) {
+      write_log(LogLevel::kWarning, "effects.url is not set, so the server gives up " + open);
+    }
   });
 }
 

@@ -37,7 +37,7 @@ class IntakeActor {
   std::int64_t depth() const { return worker_.depth(); }
 
  private:
-  Result<void> configure(const Setup& setup, const config::ServerSettings& settings);
+  Result<void> configure(Setup setup, const config::ServerSettings& settings);
   void end_turn(Intake::Save save);
   void plan_tick();
 

@@ -67,7 +67,8 @@ class Service::State {
     Result<Parcel> first =
         intake_.start(std::move(scheduler), stored->last - stored->snapshot, setup);
     if (!first) return fail(first.error());
-    journal_.start(*std::move(first), setup.effects ? std::move(open) : std::vector<LifeEvent>());
+    if (!first->commit.tells_events) open.clear();
+    journal_.start(*std::move(first), std::move(open));
     surveys_.actor().give_way();
     intake_.start_ticks();
     return {};

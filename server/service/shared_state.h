@@ -27,6 +27,7 @@ struct ServiceOptions {
   /// A planted bug, which the crash test must find: clients are answered before the commit.
   bool answers_early = false;
   bool allows_load_test = false;  // also beside real work
+  bool drops_effects = false;     // Without effects.url, earlier effects are given up.
 };
 
 struct SharedState {

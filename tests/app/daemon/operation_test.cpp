@@ -78,14 +78,25 @@ TEST_F(Operation, PruningDropsWhatAFreshListLacksButNothingAfterABadOne) {
             "job.batch/a unchanged\njob.batch/b deleted\n");
 }
 
-TEST_F(Operation, OpenEffectsAreNotGivenUpSilently) {
+TEST_F(Operation, EffectsOutliveAStartWithoutTheirUrlUnlessTheyAreDropped) {
   configure("", "effects: {url: 'http://" + host + ":7273/'}\n");
   run({"reload"});
   run({"apply", "-f", "-"}, rack_job("b", 1));
   end(SIGTERM);
   configure("", "");
   ASSERT_TRUE(start());
-  EXPECT_THAT(log, HasSubstr("1 open effect is given up"));
+  EXPECT_THAT(log, HasSubstr("keeps 1 open effect and all new ones"));
+  run({"apply", "-f", "-"}, rack_job("c", 1));
+  end(SIGTERM);
+  ASSERT_TRUE(start());
+  EXPECT_THAT(log, HasSubstr("keeps 2 open effects and all new ones"));
+  end(SIGTERM);
+  ASSERT_TRUE(start({TESSERA_BINARY, "serve", "--drop-effects"}));
+  EXPECT_THAT(log, HasSubstr("gives up 2 open effects"));
+  end(SIGTERM);
+  log.clear();
+  ASSERT_TRUE(start());
+  EXPECT_EQ(log.find("effect"), std::string::npos) << log;
 }
 
 TEST_F(Operation, AnEncodedNulDoesNotCutAName) {
