@@ -213,8 +213,8 @@ class Connector::State : public Mirror::Listener {
       return sources_.discover();
     }
     mirror_.set_unlisted_queues(sources_.visibility().unreadable);
-    const bool reads_otherwise =
-        std::exchange(knew_interfaces_, mirror_.has_interfaces()) != mirror_.has_interfaces();
+    const std::size_t declared = mirror_.declared_fields().changes();
+    const bool reads_otherwise = std::exchange(listed_fields_, declared) != declared;
     const bool lists = !sources_.has_members() || relists_ || reads_otherwise;
     if (lists || phase_ == Phase::kWon) {
       if (phase_ == Phase::kWon) phase_ = Phase::kListing;
@@ -430,7 +430,8 @@ class Connector::State : public Mirror::Listener {
   std::int64_t term_ = 0;
   std::uint64_t loads_ = 0;  // It grows when a list ends or fails, and when the kinds change.
   std::optional<std::uint64_t> awaited_loads_;
-  bool kinds_changed_ = true, rediscover_ = false, relists_ = false, knew_interfaces_ = false;
+  bool kinds_changed_ = true, rediscover_ = false, relists_ = false;
+  std::size_t listed_fields_ = 0;  // The jobs were trimmed at this DeclaredFields::changes().
 };
 
 Connector::Connector(Ports ports, const config::ServerSettings& settings)

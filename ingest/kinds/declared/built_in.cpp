@@ -170,9 +170,21 @@ class CompiledBuiltIns : public reader::Sink {
   ObjectHeader header_;
 };
 
+const CompiledBuiltIns& compiled_built_ins() {
+  static const CompiledBuiltIns kCompiled;
+  return kCompiled;
+}
+
 }  // namespace
 
 std::span<const BuiltInKind> built_in_kinds() { return kBuiltInKinds; }
+
+DeclaredFields built_in_fields() {
+  DeclaredFields all;
+  for (std::size_t i = 0; i < std::size(kBuiltInKinds); ++i)
+    all.add(compiled_built_ins().at(i)->fields);
+  return all;
+}
 
 const ResourceInterface* BuiltInInterfaces::of(OwnerForest::Node node) {
   const JobObject* job = owners_.job(node);
@@ -186,8 +198,7 @@ const ResourceInterface* BuiltInInterfaces::of(OwnerForest::Node node) {
   // The status shows that the operator has made its objects, though the dump lacks them.
   const bool deployed = header.role == Role::kState && job->root()["status"].size() > 0;
   if (deployed || is_named_by_label(header)) return nullptr;
-  static const CompiledBuiltIns kCompiled;
-  return kCompiled.at(static_cast<std::size_t>(found - std::begin(kBuiltInKinds)));
+  return compiled_built_ins().at(static_cast<std::size_t>(found - std::begin(kBuiltInKinds)));
 }
 
 /// Owner references do not suffice: a dump may lack the objects between the owner and its pods.

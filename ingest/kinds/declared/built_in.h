@@ -13,6 +13,7 @@
 #include <tuple>
 
 #include "ingest/drafts/owner_forest.h"
+#include "ingest/kinds/declared/declared_fields.h"
 
 namespace tessera::ingest {
 
@@ -22,6 +23,7 @@ struct BuiltInKind {
   std::string_view document;
 };
 std::span<const BuiltInKind> built_in_kinds();
+DeclaredFields built_in_fields();
 
 class BuiltInInterfaces {
  public:

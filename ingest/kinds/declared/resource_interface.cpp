@@ -166,10 +166,13 @@ class InterfaceCompiler {
     const std::size_t outer = variables_.size();
     rule.each = bind(at["foreach"]);
     rule.repeat = paths(at["repeatPath"], Gives::kCount);
+    sources_.resize(variables_.size());
     if (!rule.repeat.empty()) variables_.insert(variables_.end(), {"", "index"});
+    sources_.resize(variables_.size());
     const Written name =
         at[top ? "name" : "componentName"].needed("a name, a path, or text with {paths}");
-    rule.name = noted(name.holding(name.parsed(parse_template(name.text(), variables_))));
+    rule.name =
+        noted(name.holding(name.parsed(parse_template(name.text(), variables_))), Gives::kText);
     const std::vector<Written> below = at["subgroups"].list();
     check_places(at, below.empty(), top);
     rule.skip_if = paths(at["skipIfPath"], Gives::kFlag);
@@ -196,7 +199,13 @@ class InterfaceCompiler {
   /// Adds the variables of a foreach.
   PathList bind(const Written& each) {
     if (!each) return {};
-    return noted(each.holding({each.parsed(parse_foreach(each.text(), variables_))}));
+    PathList list =
+        noted(each.holding({each.parsed(parse_foreach(each.text(), variables_))}), Gives::kObject);
+    const std::string source = last_key(list.paths[0]);
+    sources_.resize(variables_.size());
+    sources_.end()[-2].clear();
+    sources_.back() = source;
+    return list;
   }
 
   std::vector<ConditionRule> conditions(const Written& at) {
@@ -335,7 +344,7 @@ class InterfaceCompiler {
       each.check(fits, "a path, which begins with . or $, or a value that this field can have");
       path.text = literal.as_text().value_or(path.text);
     }
-    return noted(std::move(list));
+    return noted(std::move(list), gives);
   }
 
   PathList with_literal(const Written& list, const Written& literal, Gives gives) {
@@ -347,8 +356,31 @@ class InterfaceCompiler {
     return all;
   }
 
-  PathList noted(PathList list) {
+  /// Returns the key below which the path ends. It is empty for an index and for a map's key.
+  std::string last_key(const Path& path) const {
+    const auto last =
+        std::ranges::find_last(path.steps, Path::Step::Kind::kMember, &Path::Step::kind);
+    if (!last.empty()) return last.front().key;
+    return path.root == Path::Root::kVariable ? sources_[static_cast<std::size_t>(path.number)]
+                                              : "";
+  }
+
+  void note_fields(const Path& path, Gives gives) {
+    using enum DeclaredFields::Extent;
+    const std::string_view kind = path.root == Path::Root::kPod     ? "Pod"
+                                  : path.root == Path::Root::kOwner ? DeclaredFields::kAnyOwner
+                                                                    : std::string_view(made_.kind);
+    for (const Path::Step& step : path.steps) {
+      if (step.kind == Path::Step::Kind::kMember) made_.fields.add(kind, step.key, kValue);
+    }
+    const bool reads_entries = path.root == Path::Root::kVariable && path.steps.empty();
+    if (reads_entries && gives != Gives::kObject && !last_key(path).empty())
+      made_.fields.add(kind, last_key(path), kAllBelow);
+  }
+
+  PathList noted(PathList list, Gives gives) {
     for (const Path& path : list.paths) {
+      note_fields(path, gives);
       const bool of_pod = path.root == Path::Root::kPod ||
                           (made_.kind == "Pod" && path.root == Path::Root::kObject);
       if (of_pod && !(path.steps.size() > 1 && path.steps[0].key == "metadata" &&
@@ -360,7 +392,8 @@ class InterfaceCompiler {
 
   ResourceInterface made_;
   VariableNames variables_;
-  std::int64_t leaves_ = 0;  // one in a foreach counts twice
+  std::vector<std::string> sources_;  // Each variable has the last_key() of its foreach.
+  std::int64_t leaves_ = 0;           // one in a foreach counts twice
   std::optional<Written> without_classifier_;
 };
 

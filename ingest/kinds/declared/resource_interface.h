@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "ingest/kinds/declared/declared_fields.h"
 #include "ingest/kinds/declared/path.h"
 #include "ingest/objects/read_context.h"
 
@@ -97,6 +98,7 @@ struct ResourceInterface {
   bool first_match = false;
   bool reads_pod_text = false;  // more of a pod than its ObjectHeader has
   std::vector<GroupRule> groups;
+  DeclaredFields fields;
 
   bool takes(std::string_view its_version) const {
     return version == "*" || version == its_version;

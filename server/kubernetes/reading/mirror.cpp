@@ -7,6 +7,7 @@
 #include "ingest/objects/job_parts.h"
 #include "model/delegation.h"
 #include "server/kubernetes/reading/owners.h"
+#include "server/kubernetes/reading/read_texts.h"
 #include "server/objects/canonical_text.h"
 
 namespace tessera::kubernetes {
@@ -45,7 +46,11 @@ void Mirror::put_default(const live::Manifest& manifest) {
     return provisioning_ ? provisioning_->put_default_config(manifest) : void();
   const std::string key =
       kind_named(manifest.api_version, manifest.kind)->key(manifest.namespace_name, manifest.name);
-  has_interfaces_ = has_interfaces_ || manifest.kind == "ResourceInterface";
+  if (manifest.kind == "ResourceInterface") {
+    reader::Document document;
+    live::read_shallow(R"({"kind":"")" + manifest.body.spec + "}", document);
+    declared_.add(fields_of_interface(document.root()));
+  }
   feed_definition(key, defaults_[key] = manifest);
 }
 
@@ -61,14 +66,14 @@ void Mirror::put(const Resource& resource, const Name& name, Value object, Prepa
   queues_.put(resource, name.name, object);
   feed_definition(resource.stored->key(name.namespace_name, name.name),
                   prepared.copy ? *std::move(prepared.copy)
-                                : trimmed(resource, object, {.keeps_spec = has_interfaces_}));
+                                : trimmed(resource, object, {.declared = &declared_}));
   if (resource.stored->part == live::ApiKind::Part::kNode) {
     if (provisioning_) provisioning_->put_node(name.name, object, runtime_.wall_time());
     put_node(name.name, std::move(prepared.node));
   } else if (resource.is("", "Namespace")) {
     put_namespace(name.name, object);
   } else if (resource.kind == "ResourceInterface") {
-    has_interfaces_ = true;
+    declared_.add(fields_of_interface(object));
     listener_.on_kinds();
   }
 }
@@ -526,7 +531,7 @@ void Mirror::feed_pod(Pod& pod, Value object, std::optional<live::Manifest>& for
     constrained_pod(surroundings(), pod, object, [](const auto&) { return live::Manifest(); });
   if (!counts) return unfeed(pod_resource(), pod.name);
   const std::string key = live::pod_kind().key(pod.name.namespace_name, pod.name.name);
-  Trimming how{.keeps_spec = has_interfaces_, .waiting_pods = observes};
+  Trimming how{.declared = &declared_, .waiting_pods = observes};
   if (!pod.managed)
     return feed_.put(
         key,
@@ -604,7 +609,7 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
   // Reading a Deployment with all its pods at each change of one would cost much, and change
   // nothing.
   if (owns == ingest::Owns::kPods && !job.managed) return unfeed(resource, name);
-  Trimming how{.keeps_spec = has_interfaces_, .of_predecessor = job.of_predecessor};
+  Trimming how{.declared = &declared_, .of_predecessor = job.of_predecessor};
   if (owns == ingest::Owns::kGangs || owns == ingest::Owns::kMembers)
     how.scheduled = job.managed ? "true" : job.suspended ? "false" : "";
   if (owns == ingest::Owns::kGangs || owns == ingest::Owns::kPods)

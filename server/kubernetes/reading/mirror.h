@@ -14,6 +14,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "ingest/kinds/declared/declared_fields.h"
 #include "model/gang_seat.h"
 #include "server/kubernetes/reading/constraints.h"
 #include "server/kubernetes/reading/feed.h"
@@ -116,7 +117,7 @@ class Mirror : public ObjectSink {
   /// Makes the copies of waiting pods again whose neighbors or volumes have changed, and decides
   /// anew which pods yield.
   void evaluate_outdated();
-  bool has_interfaces() const { return has_interfaces_; }
+  const ingest::DeclaredFields& declared_fields() const { return declared_; }
 
   /// `sign` is 1 for the new state of a gang and -1 for its old one. The gang may be null.
   void note_requests(const live::GangPtr& gang, int sign);
@@ -220,7 +221,7 @@ class Mirror : public ObjectSink {
   Listener& listener_;
   std::uint64_t tick_ = 0;
   config::Profile profile_;
-  bool has_interfaces_ = false;
+  ingest::DeclaredFields declared_;
   QueueCatalog queues_;
   std::optional<ProvisioningCatalog> provisioning_;
   Volumes volumes_;

@@ -12,6 +12,7 @@
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/node_features.h"
 #include "model/slots.h"
+#include "server/kubernetes/reading/read_texts.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::kubernetes {
@@ -78,6 +79,39 @@ bool is_read_of_containers(const Place& place) {
          is_one_of(place.value.key(), {"name", "image", "resources", "ports", "restartPolicy",
                                        "restartPolicyRules"}) ||
          (place.value.key() == "volumeMounts" && ingest::has_bind_mount_options(place.value));
+}
+
+using Extent = ingest::DeclaredFields::Extent;
+
+Extent declared_extent(const Trimming& how, std::string_view kind, std::string_view key) {
+  return how.declared == nullptr ? Extent::kNothing : how.declared->extent_of(kind, key);
+}
+
+/// Appends a field of a job like append_kept(), without the texts that nothing reads. Maps and
+/// lists stay even if they are empty then, because some readers only ask whether a field exists.
+void append_read(const Place& place, std::string_view kind, const Trimming& how, std::string& out) {
+  const Value value = place.value;
+  const bool is_item = place.parent.is(Type::kSequence), is_list = value.is(Type::kSequence);
+  const std::string_view key = is_item ? place.list : value.key();
+  const Extent declared = declared_extent(how, kind, key);
+  const bool is_gate_of_predecessor =
+      how.of_predecessor && key == "schedulingGates" && is_kueue_gate(value["name"].text());
+  if (is_gate_of_predecessor || (declared == Extent::kNothing && !is_read_of_containers(place)))
+    return;
+  const Extent extent = std::max(declared, built_in_extent(kind, key));
+  if (value.is(Type::kString) && extent == Extent::kNothing) return;
+  out += ',';
+  if (!is_item) {
+    live::append_string(key, out);
+    out += ':';
+  }
+  if (value.size() == 0 || extent == Extent::kAllBelow) return live::append_json(value, out);
+  const std::size_t first = out.size();
+  for (Value each = value.first(); each; each = each.next())
+    append_read({value, each, is_list ? key : place.list, !is_list && is_item}, kind, how, out);
+  if (out.size() == first) out += ',';
+  out[first] = is_list ? '[' : '{';  // in place of the first comma
+  out += is_list ? ']' : '}';
 }
 
 /// Keeps the allocated devices, and the first pod that they are reserved for. Their nodes matter
@@ -192,7 +226,10 @@ live::Manifest trimmed_node(const Resource& resource, Value object, bool is_unhe
 }
 
 /// The members of a pod's spec without nodeName, and without what a release has added.
-std::string spec_as_created(const Pod& pod, Value object, bool whole) {
+std::string spec_as_created(const Pod& pod, Value object, const Trimming& how) {
+  const auto is_declared = [&](std::string_view key) {
+    return declared_extent(how, "Pod", key) != Extent::kNothing;
+  };
   const bool restricted = !pod.binds && !restricted_node(object).empty();
   const std::int64_t added =
       topology::parse_integer(object["metadata"]["annotations"][kTolerationsAnnotation].text())
@@ -203,7 +240,8 @@ std::string spec_as_created(const Pod& pod, Value object, bool whole) {
     // The successor of a pod that Kueue has placed will not select that host.
     if (pod.of_predecessor && pod.bound && place.parent.key() == "nodeSelector")
       return place.value.key() != topology::hostname_label().view();
-    if (!place.parent.is(Type::kSequence)) return whole || is_read_of_containers(place);
+    if (!place.parent.is(Type::kSequence))
+      return is_read_of_containers(place) || is_declared(place.value.key());
     if (place.list == "schedulingGates")
       return !is_own_gate(place.value["name"].text(), pod.of_predecessor);
     if (place.list == "tolerations") return own_tolerations-- > 0;
@@ -225,7 +263,7 @@ std::string spec_as_created(const Pod& pod, Value object, bool whole) {
       append_all(each["podAffinity"], affinity);
       append_all(each["podAntiAffinity"], affinity);
       append_map("affinity", affinity, spec);
-    } else if (whole ||
+    } else if (is_declared(key) ||
                is_one_of(key, {"containers", "initContainers", "resources", "overhead", "affinity",
                                "nodeSelector", "tolerations", "schedulerName", "schedulingGates",
                                "priority", "priorityClassName", "runtimeClassName", "hostNetwork",
@@ -265,20 +303,23 @@ std::string pod_status(const Pod& pod, Value object) {
 live::Manifest trimmed(const Resource& resource, Value object, const Trimming& how) {
   if (resource.is("", "Node")) return trimmed_node(resource, object, how.is_unhealthy);
   live::Manifest out = with_metadata(resource, object, how);
-  const bool whole = how.keeps_spec || resource.kind == "ResourceInterface";
+  const bool is_job = !resource.stored->built_in ||
+                      ingest::find_workload_kind(resource.group, resource.kind) != nullptr;
+  // A claim or a class may have opaque parameters for its driver.
+  const Keeps keeps = [&](const Place& place) {
+    if (resource.stored->is_of_devices())
+      return place.value.key() != "config" || place.parent.key() == "attributes";
+    return resource.kind == "ResourceInterface" || is_read_of_containers(place);
+  };
   for (Value each = object.first(); each; each = each.next()) {
     if (is_one_of(each.key(), {"apiVersion", "kind", "metadata", "status"})) continue;
-    append_kept(
-        {{}, each},
-        [&](const Place& place) {
-          if (how.of_predecessor && place.parent.key() == "schedulingGates")
-            return !is_kueue_gate(place.value["name"].text());
-          return whole || is_read_of_containers(place);
-        },
-        out.body.spec);
+    is_job ? append_read({{}, each}, resource.kind, how, out.body.spec)
+           : append_kept({{}, each}, keeps, out.body.spec);
   }
-  if (resource.stored->is_workload() || !resource.stored->built_in) {
+  if (resource.stored->is_workload()) {
     append_all(object["status"], out.body.status);
+  } else if (!resource.stored->built_in) {
+    if (object["status"]) append_read({{}, object["status"]}, resource.kind, how, out.body.status);
   } else if (resource.kind == "LocalQueue") {
     std::string status;
     append_all(object["status"]["fairSharing"], status);
@@ -300,7 +341,7 @@ live::Manifest trimmed_pod(const Pod& pod, Value object, const Trimming& how) {
   std::string spec;
   spec.reserve(kShortText);
   if (asks) {
-    spec = spec_as_created(pod, object, how.keeps_spec);
+    spec = spec_as_created(pod, object, how);
   } else {
     for (const char* key : {"containers", "initContainers", "resources", "overhead", "hostNetwork",
                             "resourceClaims", "schedulerName", "schedulingGroup", "workloadRef"})

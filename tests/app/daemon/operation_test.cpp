@@ -91,7 +91,7 @@ TEST_F(Operation, EffectsOutliveAStartWithoutTheirUrlUnlessTheyAreDropped) {
   ASSERT_TRUE(start());
   EXPECT_THAT(log, HasSubstr("keeps 2 open effects and all new ones"));
   end(SIGTERM);
-  ASSERT_TRUE(start({TESSERA_BINARY, "serve", "--drop-effects"}));
+  ASSERT_TRUE(start({TESSERA_BINARY, "serve", "--config", config, "--drop-effects"}));
   EXPECT_THAT(log, HasSubstr("gives up 2 open effects"));
   end(SIGTERM);
   log.clear();

@@ -4,10 +4,14 @@
 
 #include <gmock/gmock.h>
 
+#include <filesystem>
 #include <random>
 
 #include "ingest/load/load.h"
+#include "ingest/reader/reader.h"
 #include "model/codec/record_text.h"
+#include "server/kubernetes/reading/read_texts.h"
+#include "server/objects/object.h"
 #include "tests/server/kubernetes/objects.h"
 #include "tests/support/gzip_lines.h"
 #include "tests/support/kind_cases.h"
@@ -40,14 +44,14 @@ Json random_status(std::mt19937& random) {
   return status;
 }
 
-std::string trimmed_text(const Json& object) {
+std::string trimmed_text(const Json& object, const kubernetes::Trimming& how = {}) {
   const std::string api_version = object["apiVersion"];
   const auto [group, version] = ingest::split_api_version(api_version);
   const live::ApiKind* kind = live::find_api_kind(group, api::text_at(object, "kind"));
   if (kind == nullptr || kind->is_pod()) return object.dump();
   const live::Body body =
       kubernetes::trimmed({kind->group, std::string(version), kind->kind, kind->plural, kind},
-                          parsed(object.dump()), {})
+                          parsed(object.dump()), how)
           .body;
   Json copy = api::json_of(R"({"metadata":{"name":"")" + body.metadata + "}" + body.spec +
                            body.status + "}");
@@ -136,6 +140,65 @@ TEST(TrimmedObjects, OfTheReferenceCasesGiveTheSameGangs) {
     }
   }
   EXPECT_GT(cases, 100);
+}
+
+/// Collects the objects of a file.
+struct Collected : reader::Sink {
+  void object(const reader::Object& each) override {
+    std::string text;
+    live::append_json(each.root, text);
+    const Json object = api::json_of(text);
+    if (object.contains("apiVersion") && object.contains("metadata")) objects.push_back(object);
+  }
+  void error(Error) override {}
+
+  Json objects = Json::array();
+};
+
+TEST(TrimmedObjects, OfTheExamplesGiveTheSameGangs) {
+  std::size_t objects = 0;
+  for (const char* folder : {"examples", "tests/fuzz/corpus/objects_fuzz"}) {
+    for (const auto& file : std::filesystem::recursive_directory_iterator(folder)) {
+      if (file.path().extension() != ".yaml" && file.path().extension() != ".json") continue;
+      Collected read;
+      reader::read_path(file.path(), {}, read);
+      expect_same_gangs(read.objects);
+      objects += read.objects.size();
+    }
+  }
+  EXPECT_GT(objects, 100U);
+}
+
+TEST(TrimmedObjects, LackTheTextsThatNothingReads) {
+  const ingest::DeclaredFields declared =
+      kubernetes::fields_of_interface(parsed(json_of_yaml(R"({spec: {
+    targetGVK: {group: example.com, version: v1, kind: Other}, gangScheduling: {podGroups: [
+      {name: '.spec.env[0].value', minReplicas: 1}]}}})")
+                                                 .dump()));
+  ASSERT_GT(declared.changes(), 0U);
+  for (
+      const char* text : {
+          R"({apiVersion: batch/v1, kind: Job, spec: {template: {spec: {
+        containers: [{env: [{name: a, value: SECRET}], args: [SECRET]}],
+        volumes: [{name: v, csi: {volumeAttributes: {token: SECRET}}}]}}}})",
+          R"({apiVersion: trainer.kubeflow.org/v1alpha1, kind: TrainJob, spec: {
+        trainer: {env: [{name: a, value: SECRET}], command: [SECRET]},
+        initializer: {model: {storageUri: SECRET}}}})",
+          R"({apiVersion: ray.io/v1, kind: RayJob, spec: {runtimeEnvYAML: SECRET, entrypoint: SECRET,
+        rayClusterSpec: {headGroupSpec: {rayStartParams: {redis-password: SECRET}}}}})",
+          R"({apiVersion: sparkoperator.k8s.io/v1beta2, kind: SparkApplication, spec: {
+        sparkConf: {spark.hadoop.fs.s3a.secret.key: SECRET}, driver: {envVars: {A: SECRET}}}})",
+          R"({apiVersion: workload.codeflare.dev/v1beta2, kind: AppWrapper, spec: {components: [
+        {template: {apiVersion: v1, kind: Secret, stringData: {key: SECRET}}}]}})",
+          R"({apiVersion: argoproj.io/v1alpha1, kind: Workflow, spec: {
+        arguments: {parameters: [{name: a, value: SECRET}]}}})",
+          R"({apiVersion: resource.k8s.io/v1, kind: ResourceClaim, spec: {devices: {
+        config: [{opaque: {parameters: {password: SECRET}}}]}}})"}) {
+    Json object = json_of_yaml(text);
+    object["metadata"]["name"] = "x";
+    EXPECT_THAT(trimmed_text(object, {.declared = &declared}),
+                testing::Not(testing::HasSubstr("SECRET")));
+  }
 }
 
 }  // namespace
