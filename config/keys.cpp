@@ -6,6 +6,14 @@
 namespace tessera::config {
 namespace {
 
+/// `config view --effective` of earlier releases printed these keys, so files and journals have
+/// them.
+bool is_retired(const Key& map, reader::Value entry) {
+  const std::string path = map.name + "." + std::string(entry.key());
+  return path == "search.maxSteps" || path == "search.stepNanoseconds" ||
+         (path == "tls.cbcCiphers" && entry.text() == "false");
+}
+
 /// Adds an item to a list, or makes an optional map present.
 void read_item(const Key& key, const Given& given, Item at) {
   const bool is_list = key.form.type == Form::Type::kMaps;
@@ -56,6 +64,7 @@ const Key* Key::find(std::string_view key) const {
 void read_entry(const Key& map, const Given& given, reader::Value entry, Item at) {
   if (const Key* key = map.find(entry.key()))
     return read_key(*key, {given.file, entry, given.child(entry.key()).field}, at);
+  if (is_retired(map, entry)) return;
   const std::string name(entry.key());
   const std::size_t dot = name.find('.');
   if (dot != std::string::npos && map.find(name.substr(0, dot))) {

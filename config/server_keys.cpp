@@ -88,9 +88,7 @@ Key server_key() {
                           "The server's certificate, as PEM. It turns TLS on."),
                      text("keyFile", &Server::key_file, "The key of that certificate, as PEM."),
                      text("clientCAFile", &Server::client_ca_file,
-                          "Clients must show a certificate that this authority has signed."),
-                     scalar("cbcCiphers", &Server::cbc_ciphers, Form::flag(),
-                            "TLS 1.2 also offers the ciphers in CBC mode, for old clients.")})),
+                          "Clients must show a certificate that this authority has signed.")})),
        map("auth", "How clients are identified.",
            {text("tokensFile", &Server::tokens_file,
                  "A file of mode 0600 with lines role:name:sha256:HEX. Without it, the server "
@@ -223,10 +221,10 @@ Key kubernetes_key() {
        scalar("evictPodsBelowPriority", &Server::evict_below_priority,
               {Form::Type::kCount, {}, {INT32_MIN, kHighestPriority}},
               "Pods of other schedulers with a priority below this, and below that of a gang's "
-              "pods, are evicted if the gang needs their room."),
+              "pods, are evicted if the gang needs their room. With -2147483648, none are."),
        scalar("enforceMaxExecTime", &Server::max_exec_time, one_of({"WhenBlocking", "Always"}),
               "Whether a gang that has passed its max-exec-time-seconds is deactivated only when "
-              "it blocks a reservation, or always, as in Kueue."),
+              "a waiting gang could start without it, or always, as in Kueue."),
        scalar("podsReadyScope", &Server::pods_ready_scope, one_of({"All", "BatchJobs"}),
               "The gangs that the timeout of waitForPodsReady applies to. BatchJobs leaves out "
               "services and plain pods."),

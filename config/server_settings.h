@@ -32,7 +32,6 @@ enum class PodsReadyScope : std::uint8_t { kAll, kBatchJobs };
 struct ServerSettings {
   std::string address = "127.0.0.1:7272", metrics_address = "127.0.0.1:9272", socket;
   std::string cert_file, key_file, client_ca_file, tokens_file;
-  bool cbc_ciphers = false;
   std::string allowed_hosts;
   std::int64_t liveness_timeout = 120 * kNanosPerSecond;
 
@@ -64,7 +63,7 @@ struct ServerSettings {
   PodsReadyScope pods_ready_scope = PodsReadyScope::kAll;
   bool reclaim_ignores_budgets = false, force_delete_stuck_pods = false;
   NodeConditions unhealthy_node_conditions;
-  std::optional<std::int64_t> evict_below_priority;
+  std::int64_t evict_below_priority = 0;
   std::int64_t bind_timeout = 120 * kNanosPerSecond, max_requests_in_flight = 32;
   bool provisions = false;
   std::vector<std::string> template_labels;  // Each is KEY=VALUE.

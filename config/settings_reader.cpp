@@ -21,6 +21,15 @@ bool has_value(Value profile, const ProfileField& field) {
   return own && !(field.form.type == Form::Type::kDuration && own.text().empty());
 }
 
+/// Returns true if this is how `config view --effective` of release 0.10 or earlier printed that
+/// key of a built-in profile. Only those releases printed search.maxSteps.
+bool is_former_value(Value profile, const ProfileField& field, std::int64_t value) {
+  if (!profile["search"]["maxSteps"]) return false;
+  if (field.path == "preemption.victims")
+    return value == static_cast<std::int64_t>(Victims::kFewest);
+  return field.path == "backfill.maxDelay" && value == 0 && profile["name"].text() != "general";
+}
+
 }  // namespace
 
 SettingsReader::SettingsReader(std::string_view file) : ValueReader(file) {
@@ -70,40 +79,23 @@ void SettingsReader::read_profile(const Given& given) {
   alone.profiles.emplace_back().name.clear();
   if (!read_map(*root_key().find("profiles"), given, {alone})) return;
   Draft draft{.name = alone.profiles[0].name, .where = where(value, path)};
-  draft.names_base = bool(value["extends"]);
-  if (draft.names_base) draft.extends = value["extends"].text();
+  if (value["extends"]) draft.extends = value["extends"].text();
   for (const ProfileField& field : profile_fields()) {
     if (has_value(value, field)) draft.values.emplace_back(&field, field.get(alone.profiles[0]));
   }
-  const Settings defaults = built_in_settings();
-  const Profile* const built_in = defaults.find_profile(draft.name);
-  std::vector<Profile>& profiles = loaded_.settings.profiles;
-  const auto has_name = [&](const Profile& each) { return each.name == draft.name; };
-  // Up to version 0.6, the built-in profiles had these victims.
-  const bool keeps_fewest = built_in && built_in->victims == Victims::kLeastAtRisk &&
-                            value["preemption"]["victims"].text() == "Fewest";
-  const auto as_built_in = [&](const auto& each) {
-    return each.first->get(*built_in) == each.second ||
-           (keeps_fewest && each.first->path == "preemption.victims");
-  };
-  // The file may spell out a built-in profile, as `config view --effective` does.
-  if (built_in && !value["extends"] && (!built_in->backfill || value["backfill"]["enabled"]) &&
-      (built_in->max_patience == 0 || value["preemption"]["maxPatience"]) &&
-      (built_in->protected_gpus == 0 || value["replacement"]["protectedGpus"]) &&
-      (built_in->successor_window == 0 || value["replacement"]["successorWindow"]) &&
-      std::all_of(draft.values.begin(), draft.values.end(), as_built_in)) {
-    for (Profile& each : profiles) {
-      if (keeps_fewest && has_name(each)) each.victims = Victims::kFewest;
-    }
-    return;
+  if (const Profile* built_in = loaded_.settings.find_profile(draft.name)) {
+    // The file may spell out a built-in profile, as `config view --effective` does.
+    const auto is_built_in = [&](const auto& each) {
+      const auto& [field, written] = each;
+      return field->get(*built_in) == written || is_former_value(value, *field, written);
+    };
+    if (!value["extends"] && std::ranges::all_of(draft.values, is_built_in)) return;
+    return report(
+        value, path + ".name",
+        "profile \"" + draft.name +
+            "\" is built in and keeps its meaning: choose another name, and write extends: " +
+            draft.name);
   }
-  // Files may have had a profile of that name before it was built in.
-  if (built_in && built_in->backfill) {
-    std::erase_if(profiles, has_name);
-  } else if (built_in)
-    return report(value, path + ".name",
-                  "profile \"" + draft.name +
-                      "\" is built in and keeps its meaning: choose another name and extend it");
   if (!draft_names_.insert(draft.name).second)
     return report(value, path + ".name", "profile \"" + draft.name + "\" is given twice");
   drafts_.push_back(std::move(draft));
@@ -180,34 +172,9 @@ LoadedSettings SettingsReader::finish() && {
       error({ErrorCode::kInvalidInput,
              "no profile \"" + name + "\"" + speller.did_you_mean(name, names), where});
   }
-  warn_of_replaced_profiles();
   follow_scheduler_name();
   loaded_.errors = take_errors();
   return std::move(loaded_);
-}
-
-/// A file may have had a profile `general` before the recommended values selected that name.
-void SettingsReader::warn_of_replaced_profiles() {
-  const Settings defaults = built_in_settings();
-  for (const Draft& draft : drafts_) {
-    const Profile *built_in = defaults.find_profile(draft.name),
-                  *own = loaded_.settings.find_profile(draft.name);
-    const bool is_deliberate = draft.names_base && draft.name != general_profile().name;
-    if (built_in == nullptr || own == nullptr || is_deliberate) continue;
-    std::vector<std::string> lost;
-    for (const ProfileField* field : differences(*built_in, *own)) {
-      const auto sets_it = [&](const auto& each) { return each.first == field; };
-      if (std::none_of(draft.values.begin(), draft.values.end(), sets_it))
-        lost.push_back(field->path);
-    }
-    if (lost.empty()) continue;
-    loaded_.warnings.push_back(
-        {ErrorCode::kInvalidInput,
-         "replaces the built-in profile \"" + draft.name + "\", and loses its " +
-             joined_with_and(lost) +
-             ": to keep them, choose another name and write extends: " + draft.name,
-         draft.where});
-  }
 }
 
 void SettingsReader::follow_scheduler_name() {

@@ -33,11 +33,9 @@ class SettingsReader : public ValueReader {
     std::string name, extends = "default";
     std::vector<std::pair<const ProfileField*, std::int64_t>> values = {};
     Where where;
-    bool names_base = false;
   };
 
   void read_profile(const Given& given);
-  void warn_of_replaced_profiles();
   void follow_scheduler_name();
   void resolve_profiles(const std::vector<std::string>& names);
 

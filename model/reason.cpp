@@ -37,7 +37,6 @@ constexpr std::array<ReasonRow, static_cast<std::size_t>(kEnd)> kReasonRows = {{
     {kMinMembers, "MinMembers", "TopologyPlacementFailed", "Resources",
      "a group gets fewer members than its minimum"},
     {kBehindHead, "BehindHead", "-", "Priority", "the head of a StrictFIFO queue is refused"},
-    {kDeferred, "Deferred", "-", "Priority", "not used: every search ends in its cycle"},
     {kBudget, "Budget", "-", "None", "the search ended at its limit"},
     {kNamespace, "Namespace", "Misconfigured", "AccountNotAllowed",
      "the namespace does not match the queue's selector"},

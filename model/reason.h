@@ -26,7 +26,6 @@ enum class Reason {
   kSpread,
   kMinMembers,
   kBehindHead,
-  kDeferred,  // never given; the name stays in the API
   kBudget,
   kNamespace,
   kInactive,

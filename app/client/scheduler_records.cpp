@@ -17,9 +17,7 @@ namespace {
 core::Outcome outcome_of_gang(const std::string& phase, const output::WaitRecord& record) {
   if (phase != "Waiting") return core::Outcome::kPlaced;
   if (record.reason == "Invalid") return core::Outcome::kInvalid;
-  // The second wording is that of version 0.7.
-  const bool never_fits = record.message.find(" can never fit") != std::string::npos ||
-                          record.message.starts_with("never fits");
+  const bool never_fits = record.message.contains(" can never fit");
   return never_fits ? core::Outcome::kNever : core::Outcome::kWaits;
 }
 

@@ -46,16 +46,6 @@ std::string new_run_name() {
   return name;
 }
 
-/// An older server would send the test's gangs to the receiver of effects.
-void require_load_tests(Remote& remote) {
-  const std::string version = api::text_at(remote.json({"GET", "/version"}), "tessera");
-  std::pair<int, int> read;
-  char dot = 0;
-  std::istringstream(version) >> read.first >> dot >> read.second;
-  if (read < std::pair(0, 4))
-    throw CommandError(Exit::kDenied, "a load test needs a server of Tessera 0.4.0 or later");
-}
-
 /// Leaves its objects on the server.
 LoadFigures measure(const LoadtestFlags& flags, Remote& remote, LoadObjects& objects,
                     std::int64_t hold, LoadRecord& record, const Messages& messages) {
@@ -119,7 +109,6 @@ int loadtest(const LoadtestFlags& flags) {
   require_writable(flags.report_file);
 
   Remote remote(flags.server);
-  require_load_tests(remote);
   const double at_once = std::max(record.plan.rate, record.plan.final_rate) * (seconds(hold) + 1) +
                          static_cast<double>(record.plan.batch);
   LoadObjects objects(flags.server, record.run, mix, flags.racks, at_once);

@@ -26,7 +26,7 @@ struct RackmapFlags {
   RunFlags run;
   InputFlags input;
   std::string by = "gpus", level;
-  bool ascii = false, ignore_quota = false, no_headers = false;
+  bool ignore_quota = false, no_headers = false;
 };
 
 /// Position of the level with that name or label; that of racks if `level` is empty. Nothing if
@@ -120,7 +120,6 @@ void add_rackmap(CLI::App& app, Run& run) {
                     "Place the workloads of -f without checking quota");
   add_now_flag(*command, flags->input.now);
   command->add_flag("--no-headers", flags->no_headers, "Do not print the header and the legend");
-  command->add_flag("--ascii", flags->ascii, "This has no effect, since the map is always ASCII");
   add_run_flags(*command, flags->run);
   command->footer(kRackmapExamples);
   command->callback([flags, &run] {

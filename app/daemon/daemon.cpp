@@ -156,9 +156,7 @@ class Daemon {
       http::ListenerOptions options{&address == &config_.address ? 2U : 1U,
                                     static_cast<unsigned>(config_.settings.max_connections),
                                     config_.settings.request_timeout,
-                                    tls ? config_.tls : http::Tls(),
-                                    config_.settings.cbc_ciphers,
-                                    &router == &metrics_};
+                                    tls ? config_.tls : http::Tls(), &router == &metrics_};
       options.threads = std::min(options.threads, options.connections);
       return http::Listener::start(*address, std::move(options), router).transform([&](auto made) {
         listeners_.push_back(std::move(made));

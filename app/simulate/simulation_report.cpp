@@ -84,8 +84,7 @@ Json counters_json(const core::EngineCounters& counters) {
               {"retriesAvoided", counters.retries_avoided},
               {"admitted", counters.admitted},
               {"refused", counters.refused},
-              {"retracted", counters.retracted},
-              {"deferred", 0}};
+              {"retracted", counters.retracted}};
 }
 
 std::string p50_p95(const Waits& waits) {

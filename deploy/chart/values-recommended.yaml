@@ -1,27 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
-# What a new installation should turn on. The defaults in values.yaml stay as they were released.
+# What a new installation should consider. Each setting gives Tessera a further power, so none is a default.
 
 config:
   kubernetes:
-    # Idle checks and placeholders make room for gangs.
-    # The price: Tessera evicts pods of other schedulers if their priority is negative.
-    evictPodsBelowPriority: 0
     # A job restarts after a tray has died, if its pods have the annotation kueue.x-k8s.io/safe-to-forcefully-delete.
     # The price: a node that is only cut off may still run such a pod beside its successor. Tessera may delete pods.
     forceDeleteStuckPods: true
   profileRules:
-  # Small jobs cannot starve a gang that needs a whole rack.
-  # The price: reserved nodes are idle for a while. A gang without a time limit reserves only after a week.
+  # Jobs are ordered by their time limits, so large gangs wait less.
+  # The price: mid-size gangs, and jobs without a limit, wait longer.
   # Patience: a gang waits a while before it evicts others, so less work is lost.
   # The price: gangs of the highest priority can wait for up to two hours.
   # A job of at least 512 GPUs gets its racks back after a failure, or if it is submitted again within an hour.
   # The price: quota does not protect a smaller gang from that. In simulations, such a job evicted 2 to 13 gangs a day.
   - profile: general
-
-admissionPolicies:
-  # Tenants cannot bypass their quota.
-  # The price: a namespace labelled tessera.dev/managed=true refuses pods that avoid Tessera.
-  guardPods: true
 
 flowSchema:
   # The leader keeps its Lease while the API server is overloaded.

@@ -49,7 +49,7 @@ admissionPolicies:
   # It needs the same API.
   replaceSchedulers: []
   # Refuses pods that would start without Tessera in namespaces labelled tessera.dev/managed=true.
-  guardPods: false
+  guardPods: true
 
 crd:
   # Before an upgrade, a Job applies the Gang CustomResourceDefinition of the new image.

@@ -159,9 +159,8 @@ class Listener::State {
         {MHD_OPTION_NOTIFY_CONNECTION, reinterpret_cast<std::intptr_t>(&on_connection), this}};
     unsigned flags = MHD_USE_EPOLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME;
     if (Tls& tls = options_.tls; !tls.certificate.empty()) {
-      static std::string with_cbc = "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1",
-                         without_cbc = with_cbc + ":-AES-128-CBC:-AES-256-CBC:-SHA1";
-      std::string& versions = options_.offers_cbc ? with_cbc : without_cbc;
+      static std::string versions =
+          "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1:-AES-128-CBC:-AES-256-CBC:-SHA1";
       flags |= MHD_USE_TLS;
       items.push_back({MHD_OPTION_HTTPS_PRIORITIES, 0, versions.data()});
       items.push_back({MHD_OPTION_HTTPS_MEM_CERT, 0, tls.certificate.data()});

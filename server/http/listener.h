@@ -29,7 +29,6 @@ struct ListenerOptions {
   /// Nanoseconds for a client to send a whole request, or to read on.
   std::int64_t timeout = 0;
   Tls tls = {};
-  bool offers_cbc = false;
   /// At the limit of connections, it closes the one that has owed a request for the longest time.
   bool sheds_idle = false;
 };

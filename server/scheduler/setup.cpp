@@ -15,6 +15,19 @@ namespace {
 
 constexpr std::array<std::string_view, 4> kClusterRoles = {"", "Observer", "Standby", "Leader"};
 
+/// Up to release 0.10, a file could give the name of a built-in profile to one of its own. The
+/// stored text has only such profiles as differed from the built-in ones.
+void rename_own_profiles(Setup& setup) {
+  for (const config::Profile& built_in : config::built_in_settings().profiles) {
+    const std::string head = "\n- name: " + built_in.name, suffix = "-of-file";
+    const std::size_t at = setup.configuration.find(head + "\n  algorithm:");
+    if (at == std::string::npos) continue;
+    setup.configuration.insert(at + head.size(), suffix);
+    if (config::full_profile_name(setup.profile) == built_in.name)
+      setup.profile = built_in.name + suffix;
+  }
+}
+
 }  // namespace
 
 Setup Setup::of(config::Settings settings, std::string profile) {
@@ -39,6 +52,7 @@ Setup Setup::of_row(std::string_view body) {
     if (named != kClusterRoles.end())
       out.role = static_cast<ClusterRole>(named - kClusterRoles.begin());
   });
+  rename_own_profiles(out);
   return out;
 }
 

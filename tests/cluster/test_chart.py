@@ -129,6 +129,22 @@ class Chart(ClusterCase):
         run([tessera_binary(), "update-crd", f"--kubeconfig={self.plane.admin_kubeconfig}"], ROOT)
         self.assertEqual(columns(), before)
 
+    def test_no_replica_leads_with_an_older_definition(self):
+        field = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/restarts"
+        drop = json.dumps([{"op": "remove", "path": field}])
+        update = [tessera_binary(), "update-crd", f"--kubeconfig={self.plane.admin_kubeconfig}"]
+        self.addCleanup(run, update, ROOT)
+        replica = self.serve()
+        self.plane.client("kubectl", "patch", "crd/gangs.tessera.dev", "--type=json", "-p", drop)
+
+        def readiness():
+            return fetch(replica.api_port, "/readyz")
+
+        self.until("the refusal", lambda: "status.restarts" in str(readiness()[1]))
+        self.assertIn("update-crd", str(readiness()[1]))
+        run(update, ROOT)
+        self.until("a ready replica", lambda: readiness()[0] == 200)
+
     def test_each_replica_labels_its_pod_with_its_role(self):
         pods = [self.add_pod(name, "plain") for name in ("first", "second")]
         kubeconfig = self.plane.kubeconfig("labels", {"token": self.plane.token("tessera")})
@@ -185,7 +201,7 @@ class Chart(ClusterCase):
         query = ("--dry-run=client", "-o=jsonpath={.data.config\\.yaml}", "-f", "-")
         path = self.plane.folder / "recommended.yaml"
         path.write_text(self.plane.client("kubectl", "create", *query, stdin=rendered))
-        self.assertRegex(path.read_text(), 'evictPodsBelowPriority"?: ?0')
+        self.assertRegex(path.read_text(), 'forceDeleteStuckPods"?: ?true')
         self.add_rack("a", 1)
         self.tessera("rackmap", "--live", "--config", str(path))
 

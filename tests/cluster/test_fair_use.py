@@ -81,7 +81,6 @@ class FairUse(ClusterCase):
         self.assertIn("delegated to tessera", self.tessera("delegate", "team"))
         leader.stop()
         data = self.api.get(LEDGER)["data"]
-        self.plane.client(
-            "helm", "upgrade", "tessera", chart.CHART, "-n", SYSTEM, "--reuse-values", "--no-hooks"
-        )
+        flags = ("--reset-then-reuse-values", "--no-hooks")
+        self.plane.client("helm", "upgrade", "tessera", chart.CHART, "-n", SYSTEM, *flags)
         self.assertEqual(self.api.get(LEDGER)["data"], data)

@@ -14,7 +14,7 @@ class Yielding(ClusterCase):
             "spare", "plain", level=None, restartPolicy="Always", priorityClassName="idle"
         )
         before = self.running(self.create(spare), 4)
-        self.serve(evictPodsBelowPriority=0)
+        self.serve()
         requests = self.requests_from_now("tessera")
         self.running(self.add_job("train", 3, "gate"), 3)
         self.assertLess(uids(self.running(spare, 1)), uids(before))

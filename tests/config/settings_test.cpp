@@ -50,8 +50,6 @@ TEST(Settings, BuiltInProfilesAreTheDocumentedOnes) {
   EXPECT_TRUE(standard.overlapping_flavors);
   for (const Profile& profile : settings.profiles) {
     EXPECT_EQ(profile.batch, 256) << profile.name;
-    EXPECT_EQ(profile.search_max_steps, 200'000) << profile.name;
-    EXPECT_EQ(profile.search_step_nanoseconds, 50) << profile.name;
     EXPECT_EQ(profile.index_max_keys, 32) << profile.name;
     EXPECT_EQ(profile.index_max_age_cycles, 10'000) << profile.name;
   }
@@ -71,8 +69,6 @@ TEST(Settings, AProfileInheritsWhatItDoesNotSay) {
   EXPECT_EQ(b.balanced_placement, BalancedPlacement::kKueue);
   EXPECT_TRUE(b.preferred_affinity);
   EXPECT_EQ(b.messages, Messages::kKueue);
-  EXPECT_EQ(b.search_max_steps, 5);
-  EXPECT_EQ(b.search_step_nanoseconds, 50);
   EXPECT_EQ(b.index_max_keys, 2);
   EXPECT_EQ(b.index_max_age_cycles, 20);
 }

@@ -1,8 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 
-{{- /* `helm upgrade --reuse-values` lacks the defaults of newer keys. The templates therefore read
-those keys as in (.Values.page).enabled, which allows the map to be missing. */}}
-
 {{- define "tessera.selector" -}}
 app.kubernetes.io/name: tessera
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -40,7 +37,7 @@ labels: {{- include "tessera.labels" . | nindent 2 }}
 {{- $_ := set $derived "waitForPodsReady" (dict "timeout" .Values.podsReadyTimeout) }}
 {{- $_ := set $derived.kubernetes "podsReadyScope" "BatchJobs" }}
 {{- end }}
-{{- if (.Values.page).enabled }}
+{{- if .Values.page.enabled }}
 {{- $tls := dict "certFile" "/etc/tessera-tls/tls.crt" "keyFile" "/etc/tessera-tls/tls.key" }}
 {{- $auth := dict "tokensFile" "/etc/tessera-tokens/tokens" }}
 {{- $_ := set $derived "server" (dict "address" "[::]:7272" "tls" $tls "auth" $auth) }}
@@ -60,8 +57,5 @@ labels: {{- include "tessera.labels" . | nindent 2 }}
 
 {{- define "tessera.podSecurity" -}}
 {{- $fixed := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}
-{{- $users := dict "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532 }}
-{{- /* Helm drops a key that is null. The reused values of an older chart lack spreadBy too. */}}
-{{- if or (hasKey .Values "podSecurityContext") (hasKey .Values "spreadBy") }}{{ $users = .Values.podSecurityContext | default dict }}{{ end }}
-{{- mergeOverwrite $fixed (deepCopy $users) | toJson }}
+{{- mergeOverwrite $fixed (deepCopy (.Values.podSecurityContext | default dict)) | toJson }}
 {{- end }}

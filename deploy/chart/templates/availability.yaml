@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- if dig "enabled" true (.Values.podDisruptionBudget | default dict) }}
+{{- if .Values.podDisruptionBudget.enabled }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {{- include "tessera.metadata" . | nindent 2 }}
@@ -20,7 +20,7 @@ value: 1000000000
 preemptionPolicy: Never
 description: Keeps workloads from preempting Tessera.
 {{- end }}
-{{- if and (.Values.flowSchema).enabled (eq .Values.mode "schedule") }}
+{{- if and .Values.flowSchema.enabled (eq .Values.mode "schedule") }}
 ---
 apiVersion: flowcontrol.apiserver.k8s.io/v1
 kind: FlowSchema

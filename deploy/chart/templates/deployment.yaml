@@ -62,7 +62,7 @@ spec:
         ports:
         - name: metrics
           containerPort: {{ .Values.config.server.metricsAddress | splitList ":" | last }}
-        {{- if (.Values.page).enabled }}
+        {{- if .Values.page.enabled }}
         - name: page
           containerPort: {{ (include "tessera.config" . | fromYaml).server.address | splitList ":" | last }}
         {{- end }}
@@ -89,7 +89,7 @@ spec:
         - {name: config, mountPath: /etc/tessera, readOnly: true}
         - {name: data, mountPath: /var/lib/tessera}
         - {name: tmp, mountPath: /tmp}
-        {{- if (.Values.page).enabled }}
+        {{- if .Values.page.enabled }}
         - {name: tls, mountPath: /etc/tessera-tls, readOnly: true}
         - {name: tokens, mountPath: /etc/tessera-tokens, readOnly: true}
         {{- end }}
@@ -99,9 +99,9 @@ spec:
           name: {{ .Release.Name }}
       # The API server holds every decision, so a replica may start with an empty folder.
       - name: data
-        emptyDir: {sizeLimit: {{ (.Values.dataVolume).sizeLimit | toJson }}}
+        emptyDir: {sizeLimit: {{ .Values.dataVolume.sizeLimit | toJson }}}
       - {name: tmp, emptyDir: {}}
-      {{- if (.Values.page).enabled }}
+      {{- if .Values.page.enabled }}
       - name: tls
         secret:
           secretName: {{ required "page.enabled needs page.tlsSecret" .Values.page.tlsSecret | quote }}

@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- if (.Values.monitoring).enabled }}
+{{- if .Values.monitoring.enabled }}
 {{- $labels := merge (include "tessera.labels" . | fromYaml) (.Values.monitoring.labels | default dict) }}
 {{- $own := printf "namespace=%q,service=%q" .Release.Namespace .Release.Name }}
 apiVersion: monitoring.coreos.com/v1

@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- if (.Values.networkPolicy).enabled }}
+{{- if .Values.networkPolicy.enabled }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {{- include "tessera.metadata" . | nindent 2 }}
@@ -10,7 +10,7 @@ spec:
   ingress:
   - ports: [{port: metrics}]
     from: {{ .Values.networkPolicy.metricsFrom | default list | toJson }}
-  {{- if (.Values.page).enabled }}
+  {{- if .Values.page.enabled }}
   - ports: [{port: page}]
     from: {{ .Values.networkPolicy.pageFrom | default list | toJson }}
   {{- end }}

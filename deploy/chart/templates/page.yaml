@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- if (.Values.page).enabled }}
+{{- if .Values.page.enabled }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -13,7 +13,7 @@ spec:
     {{- end }}
   ports:
   - {name: https, port: 443, targetPort: page, appProtocol: https}
-{{- if (.Values.page.ingress).host }}
+{{- if .Values.page.ingress.host }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress

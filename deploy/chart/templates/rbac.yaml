@@ -4,7 +4,7 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "tessera.metadata" . | nindent 2 }}
-  {{- with (.Values.serviceAccount).annotations }}
+  {{- with .Values.serviceAccount.annotations }}
   annotations: {{ toJson . }}
   {{- end }}
 ---

@@ -1,7 +1,7 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- /* Helm installs crds/ once, and never updates or deletes it. The permission to update the
 definition exists only while this hook runs. Without replicas, nothing needs the new definition. */ -}}
-{{- if and .Release.IsUpgrade .Values.replicas (eq .Values.mode "schedule") (dig "update" true (.Values.crd | default dict)) }}
+{{- if and .Release.IsUpgrade .Values.replicas (eq .Values.mode "schedule") .Values.crd.update }}
 {{- $name := printf "%s-crd" .Release.Name }}
 {{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 apiVersion: v1
@@ -49,7 +49,7 @@ spec:
         image: {{ include "tessera.image" . }}
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         args: [update-crd]
-        resources: {{ (.Values.crd).resources | default (dict "requests" (dict "cpu" "10m" "memory" "32Mi")) | toJson }}
+        resources: {{ .Values.crd.resources | toJson }}
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

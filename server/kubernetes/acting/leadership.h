@@ -32,7 +32,6 @@ struct Leadership {
   std::function<void(Event)> announce;
   config::Profile profile = {};
   bool waits_for_ready = false;  // waitForPodsReady is configured.
-  MissingFields missing_fields = {};
   std::int64_t term = 0;
   std::optional<InheritedPods> inherited_pods = {};  // It is set when this replica starts to lead.
   /// These Gangs were inactive and had no gang at the takeover.

@@ -50,8 +50,8 @@ bool RecordWriter::lacks_owner(const core::WorkloadState& gang) const {
 bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& status, Lane lane) {
   if (calls_.is_under_way(kRecordPurpose) && lane != Lane::kUrgent) return false;
   follow_later_attempt();
-  const std::string rest = status_text(gang, status, term_, missing_fields_,
-                                       mirror_.profile().protected_gpus, provisioning_);
+  const std::string rest =
+      status_text(gang, status, term_, mirror_.profile().protected_gpus, provisioning_);
   const GangRecord* old = current();
   if (old != nullptr && !calls_.is_under_way(kRecordPurpose)) {
     const auto wanted = std::tie(old->version, status.admission, rest);
@@ -66,34 +66,22 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
       write_record(*gang.workload, owners(*gang.workload), old, is_active(*gang.workload), text);
   request.lane = lane;
   has_written_ = true;
-  const auto answered = [this, text, rest,
-                         admits = status.admission != nullptr](const Answer& answer) {
+  const auto answered = [this, text, admits = status.admission != nullptr](const Answer& answer) {
     if (admits && (answer.rejected() || answer.code == 403)) {
       refusal_ = "its Gang cannot be written: " + answer.message;
       ++refusals_;
     }
     if (!answer.ok()) return;
     if (admits) forget_refusal();
-    // A schema that drops a field must not cause a busy loop.
+    // A webhook that changes the status must not cause a busy loop.
     if (current() != nullptr && current()->status == text) {
       rewrites_ = {};
     } else {
-      note_schema(rest, answer.body);
       next_write_ = calls_.now() + rewrites_.next(calls_.runtime());
     }
   };
   calls_.send(kRecordPurpose, {std::move(request), &gang_resource(), name_, false, answered});
   return false;
-}
-
-void RecordWriter::note_schema(const std::string& sent_status, const std::string& stored_gang) {
-  for (std::string field : dropped_fields(sent_status, stored_gang)) {
-    if (!missing_fields_.insert(field).second) continue;
-    std::replace(field.begin(), field.end(), '/', '.');
-    server::write_log(server::LogLevel::kWarning,
-                      "the installed definition of Gang lacks status" + field +
-                          ": run `tessera update-crd`, and restart Tessera");
-  }
 }
 
 void RecordWriter::deactivate(const core::Workload& workload) {

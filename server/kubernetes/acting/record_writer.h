@@ -15,7 +15,6 @@ class RecordWriter {
   RecordWriter(Name name, Leadership& shared, Calls& calls, Confirmation& confirmation)
       : name_(std::move(name)),
         term_(shared.term),
-        missing_fields_(shared.missing_fields),
         inactive_records_(shared.inactive_records),
         mirror_(shared.mirror),
         calls_(calls),
@@ -54,12 +53,9 @@ class RecordWriter {
   /// The garbage collector would delete the Gang at once.
   bool lacks_owner(const core::WorkloadState& gang) const;
   void follow_later_attempt();
-  /// Finds out from the Gang that was just written which fields its definition lacks.
-  void note_schema(const std::string& sent_status, const std::string& stored_gang);
 
   const Name name_;
   const std::int64_t term_;
-  MissingFields& missing_fields_;
   const std::vector<Name>& inactive_records_;
   const Mirror& mirror_;
   Calls& calls_;

@@ -133,11 +133,6 @@ Provisioner::Step Provisioner::without_nodes(const core::WorkloadState& gang,
                                              const std::string& check) {
   const GangRecord* record = record_.current();
   if (record == nullptr) return {"its quota is reserved"};
-  if (shared_.missing_fields.contains("/provisioning")) {
-    return {
-        "no nodes are requested, because the installed definition of Gang lacks "
-        "status.provisioning: run `tessera update-crd`, and restart Tessera"};
-  }
   if (attempt_.request.empty()) return begin_attempt(gang, check);
   if (attempt_.has_failed()) return after_failure(check);
   if (attempt_.request != request_name({record_.name(), record->uid}, attempt_.number))

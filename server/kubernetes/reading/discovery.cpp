@@ -39,6 +39,26 @@ Asked add_served(const CallApi& call, const std::string& group, const std::strin
   return {};
 }
 
+/// The API server would drop such a field from each write, and a new leader would then lack it. A
+/// user who may not read the definition learns of no field.
+Asked check_gang_definition(const CallApi& call, Discovery& found) {
+  constexpr std::string_view kStatusFields[] = {
+      "admission",    "lostNode", "message",        "phase", "pods",   "predecessor",
+      "provisioning", "queue",    "racks",          "ready", "reason", "recovering",
+      "requeueState", "restarts", "selectorHashes", "term"};
+  reader::Document definition;
+  Asked got = get_document(
+      call, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gangs.tessera.dev",
+      definition);
+  if (!got) return got.error().code == 403 || got.error().code == 404 ? Asked() : got;
+  const reader::Value schema = definition.root()["spec"]["versions"].first()["schema"];
+  const reader::Value fields = schema["openAPIV3Schema"]["properties"]["status"]["properties"];
+  for (const std::string_view each : kStatusFields) {
+    if (!fields[each]) found.missing_gang_field = each;
+  }
+  return {};
+}
+
 }  // namespace
 
 bool Discovery::hides(const live::ApiKind& kind) const {
@@ -61,6 +81,7 @@ std::expected<Discovery, Answer> discover(const CallApi& call) {
   for (reader::Value group = groups.root()["groups"].first(); asked && group;
        group = group.next()) {
     const std::string name(group["name"].text());
+    if (name == "tessera.dev") asked = check_gang_definition(call, found);
     if (!wanted.contains(name)) continue;
     for (reader::Value each = group["versions"].first(); each; each = each.next()) {
       const std::string version(each["version"].text());

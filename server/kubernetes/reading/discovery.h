@@ -23,6 +23,8 @@ struct Discovery {
   /// Tessera reads. It leaves out DaemonSets and ReplicationControllers, whose pods stand alone.
   std::vector<Resource> served;
   std::vector<Failure> failures;
+  /// The installed definition of Gang lacks this field of the status, if it is not empty.
+  std::string missing_gang_field;
 
   /// Returns true if the kind is not among `served`, but a version that failed may serve it.
   bool hides(const live::ApiKind& kind) const;

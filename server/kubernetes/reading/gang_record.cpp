@@ -175,8 +175,8 @@ Name record_name(const std::string& namespace_name, const core::Origin& origin) 
 }
 
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term, const MissingFields& missing,
-                        std::int64_t protected_gpus, const ProvisioningAttempt& provisioning) {
+                        std::int64_t term, std::int64_t protected_gpus,
+                        const ProvisioningAttempt& provisioning) {
   constexpr std::size_t kLongestMessage = 4096;
   Json out{{"phase", kPhaseNames.at(static_cast<std::size_t>(status.phase))},
            {"pods", gang.workload->total_pods()},
@@ -228,10 +228,6 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     if (Json progress = progress_json(status, gang); !progress.is_null())
       out["requeueState"]["progress"] = std::move(progress);
   }
-  for (const std::string& each : missing) {
-    const Json::json_pointer field(each);
-    if (out.contains(field)) out[field.parent_pointer()].erase(field.back());
-  }
   return api::text_of(out);
 }
 
@@ -245,18 +241,6 @@ std::string with_admission(const GangStatus& status, const std::string& text) {
     out += each.key() == "admission" ? *status.admission : api::text_of(each.value());
   }
   return out + "}";
-}
-
-MissingFields dropped_fields(const std::string& sent_status, const std::string& stored_gang) {
-  const Json stored = api::json_of(stored_gang);
-  MissingFields dropped;
-  for (const Json& change : Json::diff(api::json_of(sent_status), api::at(stored, "status"))) {
-    const auto field = change["path"].get<std::string>();
-    const bool is_element =
-        std::isdigit(static_cast<unsigned char>(field[field.rfind('/') + 1])) != 0;
-    if (change["op"] == "remove" && !is_element) dropped.insert(field);
-  }
-  return dropped;
 }
 
 Request write_record(const core::Workload& workload, const std::vector<core::Origin>& owners,

@@ -70,17 +70,9 @@ struct GangStatus {
   }
 };
 
-/// These fields of the status are missing from the installed definition of Gang. They are JSON
-/// pointers, such as "/ready".
-using MissingFields = std::set<std::string>;
-
-/// Returns the fields of a status that the API server has left out of the Gang that it stored.
-MissingFields dropped_fields(const std::string& sent_status, const std::string& stored_gang);
-
 /// Leaves the admission out, which can be large.
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term, const MissingFields& missing = {},
-                        std::int64_t protected_gpus = 0,
+                        std::int64_t term, std::int64_t protected_gpus = 0,
                         const ProvisioningAttempt& provisioning = {});
 /// Adds the admission to a status_text(). The keys stay sorted, as the API server returns them.
 std::string with_admission(const GangStatus& status, const std::string& text);

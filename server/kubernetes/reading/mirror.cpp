@@ -465,7 +465,7 @@ void Mirror::mark_outdated(Pod& pod) {
 void Mirror::evaluate_outdated() {
   read_again(yielding_.settle());
   count_budgets();
-  if (options_.evict_below_priority) listener_.on_room();
+  listener_.on_room();
   reader::Document document;
   for (const std::string& key : std::exchange(outdated_, {})) {
     const auto pod = pods_.find(key);

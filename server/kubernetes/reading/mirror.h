@@ -72,7 +72,7 @@ class Mirror : public ObjectSink {
   struct Options {
     std::string scheduler_name;  // empty: Tessera only observes
     bool reclaim_ignores_budgets = false;
-    std::optional<std::int64_t> evict_below_priority = {};
+    std::int64_t evict_below_priority = 0;
     bool provisions = false;
     config::NodeConditions unhealthy_conditions = {};
     KueueState kueue = KueueState::kAbsent;

@@ -140,6 +140,9 @@ bool Sources::loaded() const {
 
 std::string Sources::trouble() const {
   constexpr std::int64_t kStaleAge = 90 * kSecond;
+  if (!observes_ && !found_.missing_gang_field.empty())
+    return "the installed definition of Gang lacks status." + found_.missing_gang_field +
+           ": run `tessera update-crd`";
   for (const auto& [name, reflector] : reflectors_) {
     if (!is_essential(reflector->resource())) continue;
     if (reflector->is_failing()) return name + " cannot be listed: " + reflector->failure();

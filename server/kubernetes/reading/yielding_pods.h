@@ -53,8 +53,8 @@ class YieldingPods {
     bool yields = false;
   };
 
-  YieldingPods(std::optional<std::int64_t> threshold, Ports ports)
-      : threshold_(threshold.value_or(INT64_MIN)), ports_(std::move(ports)) {}
+  YieldingPods(std::int64_t threshold, Ports ports)
+      : threshold_(threshold), ports_(std::move(ports)) {}
 
   bool is_candidate(const Pod& pod, reader::Value object) const;
   /// Feeds the copy whenever the pod does not yield. The pod lives until erase().

@@ -23,10 +23,10 @@ struct Listeners : testing::Test, RunningServer {
               0);
   }
 
-  void serve_tls(const std::string& more) {
+  void serve_tls() {
     make_certificate("first");
     configure(", tls: {certFile: " + scratch.path("first.crt") +
-                  ", keyFile: " + scratch.path("first.key") + more + "}",
+                  ", keyFile: " + scratch.path("first.key") + "}",
               "");
     ASSERT_TRUE(start()) << log;
   }
@@ -38,7 +38,7 @@ struct Listeners : testing::Test, RunningServer {
 };
 
 TEST_F(Listeners, UseARenewedCertificateOnceItsKeyIsThereToo) {
-  serve_tls("");
+  serve_tls();
   make_certificate("second");
   std::filesystem::rename(scratch.path("second.crt"), scratch.path("first.crt"));
   ASSERT_TRUE(await_line("the old certificate stays in use"));
@@ -48,13 +48,10 @@ TEST_F(Listeners, UseARenewedCertificateOnceItsKeyIsThereToo) {
   EXPECT_THAT(shake_hands().out, HasSubstr("CN = second"));
 }
 
-TEST_F(Listeners, OfferCbcOnlyIfAsked) {
-  serve_tls("");
+TEST_F(Listeners, OfferNoCbcCiphers) {
+  serve_tls();
   EXPECT_EQ(shake_hands().exit, 0);
   EXPECT_NE(shake_hands("ECDHE-ECDSA-AES128-SHA:ECDHE-ECDSA-AES256-SHA384").exit, 0);
-  end(SIGTERM);
-  serve_tls(", cbcCiphers: true");
-  EXPECT_EQ(shake_hands("ECDHE-ECDSA-AES128-SHA").exit, 0);
 }
 
 TEST_F(Listeners, IdleConnectionsDoNotKeepAHealthCheckOut) {

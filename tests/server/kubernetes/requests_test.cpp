@@ -258,26 +258,6 @@ TEST(GangRecord, TheAdmissionHasItsSortedPlaceBesideAnyField) {
   EXPECT_EQ(with_admission(shown, R"({"account":7})"), R"({"account":7,"admission":{"a":1}})");
 }
 
-TEST(GangRecord, FindsTheFieldsThatTheDefinitionLacks) {
-  const std::string sent =
-      R"({"account":"x","list":[1,2],"restarts":{"new":1,"since":"t"},"term":1})";
-  EXPECT_EQ(kubernetes::dropped_fields(
-                sent, R"({"status":{"added":1,"list":[1],"restarts":{"since":"t"},"term":2}})"),
-            (kubernetes::MissingFields{"/account", "/restarts/new"}));
-  for (const char* without_status : {"", "{}", R"({"status":3})"})
-    EXPECT_TRUE(kubernetes::dropped_fields(sent, without_status).empty());
-}
-
-TEST(GangRecord, LeavesOutTheFieldsThatTheDefinitionLacks) {
-  core::WorkloadState gang;
-  gang.workload = std::make_shared<core::Workload>();
-  gang.requeues = 2;
-  gang.avoid = {"n7"};
-  EXPECT_EQ(kubernetes::status_text(gang, {kubernetes::RecordPhase::kWaiting}, 4,
-                                    {"/ready", "/requeueState/avoidNodes", "/restarts/since"}),
-            R"({"phase":"Waiting","pods":0,"requeueState":{"count":2},"term":4})");
-}
-
 TEST(GangRecord, AnUnreadableAdmissionBooksNothing) {
   core::WorkloadState gang;
   gang.workload = std::make_shared<core::Workload>();
