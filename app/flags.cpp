@@ -202,8 +202,7 @@ void add_trace_options(CLI::App& command, ingest::TraceOptions& options) {
 
 void add_profile_flag(CLI::App& command, InputFlags& flags) {
   command.add_option("--profile", flags.profile,
-                     "The profile that decides: default, kueue-0.19, backfill, goodput, long-jobs, "
-                     "general or your own");
+                     "The profile that decides: default, general, kueue-0.19 or your own");
 }
 
 void add_profiles_flag(CLI::App& command, InputFlags& flags, std::vector<std::string>& names) {
@@ -214,10 +213,8 @@ void add_profiles_flag(CLI::App& command, InputFlags& flags, std::vector<std::st
   command
       .add_option_function<std::vector<std::string>>(
           "--profile", take,
-          "A profile to run: default, kueue-0.19, backfill, goodput, long-jobs, general or your "
-          "own. "
-          "Repeat the flag "
-          "to compare several")
+          "A profile to run: default, general, kueue-0.19 or your own. Repeat the flag to compare "
+          "several")
       ->allow_extra_args(false);
 }
 

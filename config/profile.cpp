@@ -23,6 +23,7 @@ Profile kueue_0_19_profile() {
   profile.open_slots = OpenSlots::kMove;
   profile.victims = Victims::kKueue;
   profile.hold = false;
+  profile.max_delay = 0;
   profile.rounds = Rounds::kKueue;
   profile.messages = Messages::kKueue;
   return profile;
@@ -56,7 +57,7 @@ Profile general_profile() {
   Profile profile = long_jobs_profile();
   profile.name = "general";
   profile.successor_window = kNanosPerHour;
-  profile.no_limit_delay = profile.max_delay = 168 * kNanosPerHour;
+  profile.no_limit_delay = profile.max_delay;
   return profile;
 }
 

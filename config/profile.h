@@ -98,7 +98,9 @@ struct Profile {
   bool backfill = false;
   std::int64_t limit_weight = 2, work_weight = 20, large_gpus = 64;
   std::int64_t head_start = 48 * kNanosPerHour, no_limit_delay = 24 * kNanosPerHour;
-  std::int64_t max_delay = 0;  // No gang is due later than this after its arrival, unless it is 0.
+  /// No gang is due later than this after its arrival, unless it is 0. It applies without
+  /// `backfill` too, and a large gang that has lost a node is then due at once.
+  std::int64_t max_delay = 168 * kNanosPerHour;
   /// These two bound the time for which a reservation waits for a gang whose end keeps receding.
   std::int64_t max_overrun = kNanosPerHour, max_guess = 72 * kNanosPerHour;
   Messages messages = Messages::kClear;
@@ -106,9 +108,6 @@ struct Profile {
   std::int64_t batch = 256;
   /// Steps that the search for a gang tree may take in all. A refusal after so many is no proof.
   std::int64_t search_tree_steps = 800'000;
-  /// These two have no effect. Configuration files may still set them.
-  std::int64_t search_max_steps = 200'000;
-  std::int64_t search_step_nanoseconds = 50;
   /// Live keys of the solver's index; 0: no index, every leaf is counted each time.
   std::int64_t index_max_keys = 32;
   /// A key ends when no cycle has used it for so many cycles.
@@ -118,6 +117,8 @@ struct Profile {
   std::int64_t bounded_max_wait() const {
     return replacement_max_wait > 0 ? replacement_max_wait : Profile().replacement_max_wait;
   }
+  /// Returns true if a gang that is due gets a reservation.
+  bool reserves() const { return rounds == Rounds::kSequential && (backfill || max_delay > 0); }
   bool supports_displacement() const {
     return hold && rounds == Rounds::kSequential && open_slots == OpenSlots::kPreempt;
   }

@@ -135,7 +135,8 @@ std::vector<ProfileField> preemption_fields() {
       about(
           in_form(Form::Type::kChoices, choice("preemption.kaiActions", &Profile::kai_actions,
                                                {"Allocate", "Reclaim", "Preempt", "Consolidate"})),
-          "What KAI Queues do besides enforcing their limits."),
+          "What KAI Queues do besides enforcing their limits, and their quota for gangs that are "
+          "not preemptible."),
       about(flag("recomputeOnOverlap", &Profile::recompute_on_overlap),
             "Victims that are chosen twice in a round are chosen anew."),
   };
@@ -155,9 +156,11 @@ std::vector<ProfileField> backfill_fields() {
                  std::move(hours));
   };
   return {
-      about(flag("backfill.enabled", &Profile::backfill),
-            "Gangs are ordered by their due time. The first that is blocked reserves hosts, and "
-            "lends them to gangs that end in time. It needs rounds: Sequential."),
+      about(
+          flag("backfill.enabled", &Profile::backfill),
+          "Gangs are ordered by a due time that follows from their time limits. The first that is "
+          "blocked reserves nodes, and lends them to gangs that end in time. It needs rounds: "
+          "Sequential."),
       about(
           tuned(number("backfill.limitWeight", &Profile::limit_weight, {0, 100}), {0, 1, 2, 4, 8}),
           "A gang is due this many times its limit after its arrival."),
@@ -171,8 +174,11 @@ std::vector<ProfileField> backfill_fields() {
             "A large gang with a limit is due this much earlier."),
       about(time("backfill.noLimitDelay", &Profile::no_limit_delay, {6, 24, 72}),
             "A gang without a limit is due this long after its arrival."),
-      about(time("backfill.maxDelay", &Profile::max_delay, {}),
-            "No gang is due later than this after its arrival. 0s means no bound."),
+      about(
+          time("backfill.maxDelay", &Profile::max_delay, {}),
+          "Any gang may reserve nodes this long after its arrival, also without backfill.enabled. "
+          "Without that key, a large gang that has lost a node reserves at once. 0s turns both "
+          "off."),
       about(time("backfill.maxOverrun", &Profile::max_overrun, {}),
             "A gang that has overrun its limit by this long counts as a gang without a limit."),
       about(time("backfill.maxGuess", &Profile::max_guess, {}),
@@ -211,13 +217,9 @@ std::vector<ProfileField> engine_fields() {
       about(number("batch", &Profile::batch, {1, 4096}),
             "The most workloads that a server or a simulation plans in one cycle of rounds: "
             "Sequential. The command schedule plans all in one."),
-      about(number("search.maxSteps", &Profile::search_max_steps, {1, 1'000'000'000'000}),
-            "This key is accepted and has no effect."),
       about(number("search.treeSteps", &Profile::search_tree_steps, {1, 1'000'000'000'000}),
             "How many steps of about 50 ns the search for a gang tree may take. A refusal after so "
             "many does not prove that the gang cannot fit."),
-      about(number("search.stepNanoseconds", &Profile::search_step_nanoseconds, {1, 1'000'000}),
-            "This key is accepted and has no effect."),
       about(number("index.maxKeys", &Profile::index_max_keys, {0, 4096}),
             "The number of request shapes whose counts are kept between decisions. With 0, every "
             "node is counted each time, and the answers are the same."),
@@ -233,9 +235,12 @@ std::string ProfileField::written(const Profile& profile) const {
 }
 
 const char* ProfileField::why_without_effect(const Profile& profile) const {
-  if (path == "search.maxSteps" || path == "search.stepNanoseconds") return "in any profile";
-  const bool needs_backfill = path.starts_with("backfill.") && path != "backfill.enabled";
-  return needs_backfill && !profile.backfill ? "without backfill.enabled: true" : nullptr;
+  if (!path.starts_with("backfill.") || path == "backfill.enabled") return nullptr;
+  const bool orders =
+      path.ends_with("Weight") || path == "backfill.headStart" || path == "backfill.noLimitDelay";
+  if (orders) return profile.backfill ? nullptr : "without backfill.enabled: true";
+  const bool turns_them_off = path == "backfill.maxDelay" && profile.max_delay == 0;
+  return profile.reserves() || turns_them_off ? nullptr : "without reservations";
 }
 
 const std::vector<ProfileField>& profile_fields() {

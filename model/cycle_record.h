@@ -43,9 +43,8 @@ struct RefusedWorkload {
 struct ReservedStart {
   GangId gang{};
   std::int64_t time = 0;
-  bool is_guess = false;             // the last gang that it waits for has no limit
-  bool needs_guess = false;          // Some gang that it waits for has none.
-  std::vector<GangId> overdue = {};  // Once `time` has come, these gangs are still in its way.
+  bool is_guess = false;     // the last gang that it waits for has no limit
+  bool needs_guess = false;  // Some gang that it waits for has none.
   friend bool operator==(const ReservedStart&, const ReservedStart&) = default;
 };
 
@@ -72,6 +71,8 @@ struct CycleRecord {
   /// These admitted gangs could not grow. It is filled only with EngineOptions::explains_growth.
   std::vector<RefusedWorkload> not_grown = {};
   std::optional<UseRecord> use = {};  // It has the changes of the ledger of use.
+  /// These gangs have passed their time limit, and a waiting gang could start without them.
+  std::vector<GangId> overdue = {};
 
   /// The number of the last input; below `first_input`: there is none.
   std::uint64_t last_input() const { return first_input + inputs.size() - 1; }

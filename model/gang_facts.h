@@ -48,7 +48,7 @@ struct GangFacts {
 
   /// Returns false if Tessera cannot stop all pods of the gang at its time limit.
   bool can_stop() const;
-  /// Returns the limit at which Tessera stops the gang for a reservation, or 0. `present` is
+  /// Returns the limit at which Tessera stops the gang for a waiting one, or 0. `present` is
   /// Workload::limit. A job's own controller enforces a deadline that has not been raised.
   std::int64_t enforced_limit(std::int64_t present) const;
   const FinishedPods& finished_of(const std::string& pod_set) const;

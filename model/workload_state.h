@@ -77,7 +77,7 @@ struct WorkloadState {
   std::int64_t unready_since = INT64_MIN;  // as of WorkloadStatus
   bool ready_withdrawn = false;            // its condition PodsReady was true, and is not now
   std::int64_t lost_since = INT64_MIN;     // as of WorkloadStatus
-  bool overdue = false;  // It has passed its limit, and a reservation waits for its nodes.
+  bool overdue = false;  // It has passed its limit, and keeps a gang from starting.
   bool evicting = false;
   bool stopped = false;  // of a managed gang that loses pods: GangOrder::What::kStopped
   std::optional<EvictionReason> eviction;   // the last one, until it is admitted again

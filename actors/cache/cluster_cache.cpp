@@ -179,7 +179,7 @@ void ClusterCache::note_live(const Admitted& admitted) {
     for (const Held::Quota& part : current_->held().at(admitted.gang).quota)
       has_new_borrower_ = has_new_borrower_ || current_->ledger().borrows(part.queue, part.column);
   }
-  if (watcher_ != nullptr) watcher_->came(admitted, current_->held().at(admitted.gang));
+  for (UsageWatcher* each : watchers_) each->came(admitted, current_->held().at(admitted.gang));
   if (gang_of_) (*gang_of_)[admitted.workload->key()] = admitted.gang;
   if (!pods_of_.empty()) recount(pods_of(admitted.workload->key()), &admitted);
 }
@@ -203,7 +203,7 @@ Held ClusterCache::release(GangId gang) {
 
 void ClusterCache::tell_goes(GangId gang) {
   parts_.erase(gang);
-  if (watcher_ != nullptr) watcher_->goes(gang);
+  for (UsageWatcher* each : watchers_) each->goes(gang);
   if (!occupants_) return;
   const Held& held = current_->held().at(gang);
   occupants_->remove(gang, held);
@@ -242,24 +242,24 @@ void ClusterCache::note_freed(topology::NodeId node, const Amounts& freed) {
 void ClusterCache::note_use(const PodRecord& pod, topology::NodeId node, int sign) {
   const Amounts freed = solver::pod_amounts(pod.request).times(-sign);
   note_freed(node, freed);
-  if (watcher_ == nullptr) return;
-  watcher_->changed([&](ClusterUsage& copy) {
-    copy.scratch_capacity().remove_pod(node, freed);
-    copy.spares().follow(node, copy.scratch_capacity());
-  });
+  for (UsageWatcher* each : watchers_)
+    each->changed([&](ClusterUsage& copy) {
+      copy.scratch_capacity().remove_pod(node, freed);
+      copy.spares().follow(node, copy.scratch_capacity());
+    });
 }
 
 void ClusterCache::count_quota(const PodRecord& pod, bool counts, const Amounts& credit) {
   const std::span<const Held::Quota> moves = current_->count_quota(pod, counts, credit);
   if (moves.empty()) return;
   changes_.quota = true;
-  if (watcher_ == nullptr) return;
-  watcher_->changed([&](ClusterUsage& copy) {
-    for (const auto& [queue, column, amount] : moves) {
-      amount > 0 ? copy.scratch_ledger().add(queue, column, amount)
-                 : copy.scratch_ledger().remove(queue, column, -amount);
-    }
-  });
+  for (UsageWatcher* each : watchers_)
+    each->changed([&](ClusterUsage& copy) {
+      for (const auto& [queue, column, amount] : moves) {
+        amount > 0 ? copy.scratch_ledger().add(queue, column, amount)
+                   : copy.scratch_ledger().remove(queue, column, -amount);
+      }
+    });
 }
 
 /// A claim would include the nodes that are deleted but still have their numbers.
@@ -271,7 +271,7 @@ bool ClusterCache::follow_claims(const PodRecord& pod, bool runs) {
   if (of_workload) running_claims_.set_workload(*workload->second, runs, *current_);
   if (!pod.exclusive_label.empty()) running_claims_.set_pod(pod, runs, *current_);
   changes_.is_incomplete = true;
-  if (watcher_ != nullptr) watcher_->invalidated();
+  for (UsageWatcher* each : watchers_) each->invalidated();
   return true;
 }
 
@@ -334,7 +334,7 @@ void ClusterCache::as_if_healthy(topology::NodeId node,
       cluster_->update_node(node, other, false, current_->scratch_capacity(),
                             current_->live_index());
     };
-    if (watcher_ != nullptr) watcher_->invalidated();
+    for (UsageWatcher* each : watchers_) each->invalidated();
     exchange();
     look(*current_);
     exchange();
@@ -374,7 +374,7 @@ ClusterCache::Followed ClusterCache::give_up() {
 
 /// For a node that comes or moves.
 void ClusterCache::forget_other_worlds() {
-  if (watcher_ != nullptr) watcher_->invalidated();
+  for (UsageWatcher* each : watchers_) each->invalidated();
   changes_.is_incomplete = true;
   room_limits_.clear();
   running_claims_.forget_hosts();
@@ -398,7 +398,7 @@ void ClusterCache::follow_in_other_worlds(topology::NodeId node,
     cluster_->update_copy(node, before, copy.scratch_capacity(), copy.live_index());
     copy.spares().follow(node, copy.scratch_capacity());
   };
-  if (watcher_ != nullptr) watcher_->changed(follow);
+  for (UsageWatcher* each : watchers_) each->changed(follow);
   if (empty_) follow(*empty_);
   before.labels == now.labels ? label_domains_.forget_tests() : forget_domains();
   domain_levels_.clear();

@@ -114,7 +114,7 @@ class ClusterCache {
   /// The result knows no deleted nodes.
   NodeOfHost by_host() const;
   /// The watcher outlives all later changes.
-  void watch(UsageWatcher& watcher) { watcher_ = &watcher; }
+  void watch(UsageWatcher& watcher) { watchers_.push_back(&watcher); }
   /// What the usable nodes have, without what pods outside all queues use.
   const KaiAmounts& kai_total();
 
@@ -212,7 +212,7 @@ class ClusterCache {
   std::span<const topology::TopologySpec> topologies_;
   config::Profile profile_;
   solver::IndexLimits index_;
-  UsageWatcher* watcher_ = nullptr;
+  std::vector<UsageWatcher*> watchers_;
   Ledger idle_;  // no quota is in use
   std::unique_ptr<Cluster> cluster_;
   std::unique_ptr<ClusterUsage> current_;

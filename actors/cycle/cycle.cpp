@@ -23,6 +23,7 @@ std::shared_ptr<PlanReply> voided(const PlanReply& reply) {
   auto out = std::make_shared<PlanReply>(reply);
   out->plan.refused.clear();
   out->plan.not_grown.clear();
+  out->plan.overdue.clear();
   out->plan.holders.reset();
   for (QueueOutcomes& queue : out->plan.queues) {
     for (TurnOutcome& outcome : queue.outcomes) {
@@ -374,6 +375,7 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
   router_.tracks().hand_over(std::move(plan.queues), plan.admitted.size());
   router_.tracks().follow_reservations(plan);
   record.starts = std::move(plan.starts);
+  record.overdue = std::move(plan.overdue);
   if (plan.holders) router_.set_holders(*plan.holders);
   if (plan.use) router_.tracks().note_other_use();
   record.use = std::move(plan.use);

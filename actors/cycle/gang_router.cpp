@@ -330,18 +330,27 @@ Waiting GangRouter::waiting_of(GangId id, const Gang& gang) const {
   const std::int64_t since = gang.evicted_at.value_or(gang.workload->created);
   const std::int64_t queued =
       std::max({since, gang.eviction_began, gang.workload->status.queued_since});
+  const std::int64_t arrival = since == INT64_MIN ? time() : since;
   Waiting waiting{id,
                   gang.workload,
                   gang.live() ? INT64_MIN : gang.not_before,
                   gang.evicted_at,
                   gang.live(),
-                  dues_.of(*gang.workload, since == INT64_MIN ? time() : since),
+                  dues_.of(*gang.workload, arrival),
                   queued == INT64_MIN ? time() : std::min(queued, time())};
   waiting.in_repair =
       !gang.live() && (id == kNoGang ? gang.workload->status.in_repair : gang.in_repair);
+  const bool is_favored = waiting.in_repair && dues_.favors_repair(*gang.workload);
   waiting.recovers =
-      waiting.in_repair && gang.workload->has_protected_size(options_.profile.protected_gpus);
+      is_favored ||
+      (waiting.in_repair && gang.workload->has_protected_size(options_.profile.protected_gpus));
   if (waiting.order().yields) waiting.due = gang.workload->status.predecessor->yields_until;
+  if (dues_.enabled()) {
+    waiting.reserves_from = waiting.due;
+  } else if (has_due_times()) {
+    waiting.reserves_from =
+        is_favored ? INT64_MIN : topology::saturating_add(arrival, options_.profile.max_delay);
+  }
   // All patience has ended for a gang that has waited since this time.
   constexpr std::int64_t kLongAgo = INT64_MIN / 2;
   if (waiting.in_repair) waiting.queued_since = kLongAgo;
@@ -355,6 +364,7 @@ Waiting GangRouter::waiting_of(GangId id, const Gang& gang) const {
   const Sharing sharing(options_, *queue);
   if (sharing.within_queue) waiting.lane = directory.local_queue(*gang.workload, *queue);
   waiting.competes = sharing.by_use();
+  if (waiting.competes && dues_.enabled()) waiting.reserves_from = INT64_MIN;
   waiting.is_holder = had_reservation && sharing.any() && has_due_times() && !gang.live();
   return waiting;
 }

@@ -56,7 +56,7 @@ class GangRouter {
   /// As EngineOptions::now.
   void suppose_time(std::int64_t now) { supposed_time_ = now; }
   std::int64_t time() const { return std::max<std::int64_t>({gangs_.now(), supposed_time_, 0}); }
-  bool has_due_times() const { return dues_.enabled(); }
+  bool has_due_times() const { return options_.profile.reserves(); }
   /// The gang as its queue gets it.
   Waiting waiting_of(GangId id, const Gang& gang) const;
 

@@ -67,7 +67,8 @@ Settlement Pipeline::settle() {
 void Pipeline::close(const Settlement& done) {
   const CycleRecord& record = *done.record;
   if (record.inputs.empty() && record.admitted.empty() && record.refused.empty() &&
-      record.replacements.empty() && !record.starts && !record.use && record.not_grown.empty())
+      record.replacements.empty() && !record.starts && !record.use && record.not_grown.empty() &&
+      record.overdue.empty())
     return;
   counters_->messages += done.owners.shards.size() + done.owners.roots.size();
   ports_->commit(done.owners, done.cycle);

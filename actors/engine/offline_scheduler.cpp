@@ -122,8 +122,7 @@ class OfflineScheduler::State {
 
   bool stands_alone(const Workload& workload) const {
     const PlanQueue* queue = definitions_->directory.enter(workload).queue;
-    return options().profile.rounds != config::Rounds::kKueue && !options().profile.backfill &&
-           workload.base_gang.empty() &&
+    return options().profile.rounds != config::Rounds::kKueue && workload.base_gang.empty() &&
            (queue == nullptr || queue->strategy == QueueStrategy::kBestEffortFifo) &&
            engine_.cycle().look().preemptions.evicting.empty();
   }
@@ -204,7 +203,9 @@ class OfflineScheduler::State {
     const Waiting gang = waiting_of(decision.workload);
     if (decision.outcome == Outcome::kWaits) {
       if (!outlook_) reserve_for({});
-      if (!item_of(gang).may_reserve(engine_.planner().context().time())) evidence.due = gang.due;
+      if (options().profile.backfill &&
+          !item_of(gang).may_reserve(engine_.planner().context().time()))
+        evidence.due = gang.due;
       add_preemption_advice(engine_.planner().context(), gang, decision, evidence);
       if (lacks_room_or_quota(decision)) outlook_->explain(gang, decision.reason, evidence);
     }
@@ -230,9 +231,18 @@ class OfflineScheduler::State {
     engine_.planner().suppose_budgets(std::move(counts));
   }
 
+  bool may_reserve(const std::vector<std::size_t>& positions) {
+    const config::Profile& profile = options().profile;
+    if (profile.backfill || !profile.reserves()) return profile.backfill;
+    const std::int64_t latest = engine_.planner().context().time() - profile.max_delay;
+    return std::ranges::any_of(positions, [&](std::size_t position) {
+      const Workload& each = inventory_->workloads[position];
+      return each.status.in_repair || (each.created != INT64_MIN && each.created <= latest);
+    });
+  }
+
   void reserve_for(std::vector<std::size_t> positions) {
-    if (options().profile.backfill)
-      positions.insert(positions.end(), waiting_.begin(), waiting_.end());
+    if (may_reserve(waiting_)) positions.insert(positions.end(), waiting_.begin(), waiting_.end());
     outlook_.emplace(engine_.planner().context(), waiting_of(positions));
   }
   std::vector<ReservedHosts> reserved() const {
@@ -664,6 +674,9 @@ void OfflineScheduler::suppose_use(std::shared_ptr<const UseLedger> past) {
 }
 void OfflineScheduler::suppose_budgets(BudgetCountsPtr counts) {
   state_->suppose_budgets(std::move(counts));
+}
+bool OfflineScheduler::may_reserve(const std::vector<std::size_t>& waiting) const {
+  return state_->may_reserve(waiting);
 }
 void OfflineScheduler::reserve_for(const std::vector<std::size_t>& waiting) {
   state_->reserve_for(waiting);

@@ -57,8 +57,11 @@ class OfflineScheduler : public ClusterView {
   /// Of the last run.
   const Evicted& evicted() const;
 
-  /// True if a run of this workload alone refuses it as a run of all waiting ones would.
+  /// True if a run of this workload alone refuses it as a run of all waiting ones would, unless
+  /// one of those may reserve.
   bool stands_alone(std::size_t workload) const;
+  /// Returns false if none of these waiting workloads can be due for a reservation now.
+  bool may_reserve(const std::vector<std::size_t>& waiting) const;
   /// After run(): these workloads wait, although that run may not have planned them.
   void suppose_waiting(std::vector<std::size_t> waiting);
   /// Returns the rivals of a workload among those that wait after the last run.

@@ -10,7 +10,7 @@ namespace tessera::core {
 StartOutlook::StartOutlook(const PlanContext& context, const std::vector<Waiting>& waiting)
     : context_(context), backfill_(*context.backfill) {
   backfill_.begin(context_);
-  if (!context.options->profile.backfill) return;
+  if (!context.options->profile.reserves()) return;
   std::vector<Blocked> all;
   std::map<std::uint32_t, std::size_t> heads;  // of StrictFIFO queues
   const auto arrival = [](const Blocked& each) {

@@ -72,9 +72,9 @@ std::string safe_blockers_text(const PlanContext& context, const Workload& gang,
   return names.empty() ? "" : cause + ", but may not evict " + joined_with_and(names);
 }
 
-/// Says what the profile `long-jobs` would do, with a lower size if the gang is too small for it.
+/// Says what the profile `general` would do, with a lower size if the gang is too small for it.
 std::string displacement_advice(const PlanContext& context, Waiting gang, const PlanQueue& queue) {
-  const std::int64_t built_in = config::long_jobs_profile().protected_gpus;
+  const std::int64_t built_in = config::general_profile().protected_gpus;
   const std::int64_t size = std::min(built_in, gang.workload->least_gpus());
   if (!may_displace(*gang.workload, size)) return {};
   gang.recovers = true;
@@ -83,7 +83,7 @@ std::string displacement_advice(const PlanContext& context, Waiting gang, const 
       preemptor.displacing(size, [&] { return victims_for(context, preemptor, gang, queue); });
   if (!found || found->victims.empty()) return {};
   return "it has lost a node, and with " +
-         (size == built_in ? "the profile long-jobs"
+         (size == built_in ? "the profile general"
                            : "replacement.protectedGpus: " + std::to_string(size)) +
          " it would evict " + counted(std::ssize(found->victims), "smaller gang", "smaller gangs") +
          " and start";

@@ -19,7 +19,7 @@ bool has_overdue_rival(const Workload& successor, std::span<const ProtectedWaite
     return now - each.since >= profile.max_delay && each.workload->priority >= successor.priority &&
            run_of(*each.workload) != run_of(successor);
   };
-  return profile.backfill && profile.max_delay > 0 &&
+  return profile.reserves() && profile.max_delay > 0 &&
          std::any_of(waiting.begin(), waiting.end(), is_overdue_rival);
 }
 

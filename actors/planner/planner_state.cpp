@@ -223,6 +223,7 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   reply.plan = reply.helped.empty() && !awaits_evictions
                    ? plan(request)
                    : PlanBuilder(context(), request.windows).finish(request.cycle, INT64_MAX);
+  model_->overruns.review(context(), reply.plan);
   if (!options_.profile.hold) worlds().current().end_promises();
   note_new_admissions(reply.plan);
   if (reply.plan.moves_gangs()) note_moved_gangs();
@@ -271,8 +272,9 @@ void PlannerState::prepare_searches() {
 }
 
 Plan PlannerState::plan(const PlanRequest& request) {
-  if (request.windows.empty() && !options_.profile.backfill) return {};
   PlanContext limited = context();
+  if (request.windows.empty() && !model_->backfill.is_needed(limited, {}, request.blocked))
+    return {};
   limited.most_placed = request.most_placed;
   limited.new_admissions = &new_admissions_;
   planned_ = {};

@@ -21,6 +21,7 @@
 #include "actors/planner/evaluation/plan.h"
 #include "actors/planner/outgoing.h"
 #include "actors/planner/policies/backfill.h"
+#include "actors/planner/policies/overruns.h"
 #include "actors/planner/wakeups.h"
 #include "actors/preemption/new_admissions.h"
 #include "actors/preemption/shared_searches.h"
@@ -136,6 +137,7 @@ class PlannerState {
     ClusterCache worlds;
     Planner planner;
     Backfill backfill{worlds};
+    Overruns overruns{worlds};
     bool is_prepared = false;
   };
 

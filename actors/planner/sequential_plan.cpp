@@ -27,7 +27,8 @@ class SequentialPlan {
       : context_(&context),
         windows_(&windows),
         blocked_(blocked),
-        backfill_(context.options->profile.backfill ? context.backfill : nullptr),
+        backfill_(context.backfill->is_needed(context, windows, blocked) ? context.backfill
+                                                                         : nullptr),
         builder_(context, windows),
         preemptor_(context),
         heads_(context, windows, preemptor_) {
@@ -162,11 +163,12 @@ class SequentialPlan {
   }
 
   /// Returns true if the refusal of the gang's shape lasts, and the gang cannot become a holder.
-  static bool needs_no_turn(const Standing& standing, const WindowItem& item) {
+  bool needs_no_turn(const Standing& standing, const WindowItem& item) const {
     const auto alike = standing.refused.find(item.shape);
     if (!item.competes || alike == standing.refused.end()) return false;
     const Hope& hope = alike->second.hope;
-    return !hope.placements && !hope.patience && !hope.reserves;
+    return !hope.placements && !hope.patience &&
+           !(hope.reserves && item.may_reserve(context_->time()));
   }
 
   void reserve_for(const Blocked& gang) {
@@ -345,8 +347,8 @@ class SequentialPlan {
     told.reason = told.preemption  ? Reason::kPreempting
                   : attempt.placed ? Reason::kQuota
                                    : Reason::kNone;
-    refused.hope.reserves =
-        backfill_ != nullptr && told.reason == Reason::kNone && waits_for_ends(attempt);
+    refused.hope.reserves = context_->options->profile.reserves() && told.reason == Reason::kNone &&
+                            waits_for_ends(attempt);
     reserve(window, item, refused.hope);
     refused.hope.patience = patience;
     if (patience) told.reason = Reason::kPatience;
@@ -483,7 +485,7 @@ class SequentialPlan {
   const PlanContext* context_;
   const std::vector<Window>* windows_;
   std::span<const Blocked> blocked_;  // those whose turn has not come
-  Backfill* backfill_;                // null: the profile has none
+  Backfill* backfill_;                // It is null unless Backfill::is_needed().
   std::vector<std::pair<std::uint32_t, GangId>> lapsed_;
   std::int64_t retry_at_ = INT64_MAX;
   PlanBuilder builder_;

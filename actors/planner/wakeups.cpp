@@ -90,7 +90,7 @@ class Wakeups {
     if (may_get_other_reason(workload) || may_get_other_domains(workload)) return true;
     if (changes_.quota && sleeper.hope.lacked_quota) return true;
     // Such a gang may become the holder of a reservation although it cannot start yet.
-    const bool may_reserve = context_.options->profile.backfill && !sleeper.hope.reserves;
+    const bool may_reserve = context_.options->profile.reserves() && !sleeper.hope.reserves;
     if (!is_disturbed(sleeper, queue) && !sees_change(sleeper, may_reserve)) return false;
     return may_reserve || sleeper.grows || sleeper.hope.displaces ||
            !preemptor_.may_preempt(queue) ||

@@ -99,7 +99,7 @@ std::string QueueState::shape_text(const Waiting& waiting) const {
   if (waiting.recovers || shuns_new_nodes) return "recovers " + core::text(waiting.gang);
   const Workload& workload = *waiting.workload;
   // The first row of a shape is to be the first that is due.
-  if (waiting.due != INT64_MIN)
+  if (waiting.reserves_from != INT64_MAX)
     return shape_of(workload, *queue_) + std::to_string(workload.priority);
   return in_rounds() ? bulk_shape_of(workload, *queue_) : shape_of(workload, *queue_);
 }
@@ -443,8 +443,8 @@ std::vector<const QueueState::Row*> QueueState::first_refused() const {
 void QueueState::add_blocked(std::int64_t now, Window& window) const {
   for (const Row* row : first_refused()) {
     const Waiting& gang = row->waiting;
-    if (!gang.competes && gang.due > now) {
-      window.next_deadline = std::min(window.next_deadline, gang.due);
+    if (gang.reserves_from > now) {
+      window.next_deadline = std::min(window.next_deadline, gang.reserves_from);
       continue;
     }
     const std::vector<FlavorId>& flavors = row->shape->hope.flavors;

@@ -29,7 +29,7 @@ struct QueueOrder {
   const Workload* workload;
   bool grows = false;
   std::int64_t due = INT64_MIN;  // without backfill, all have this
-  bool recovers = false;         // It has the protected size, and is in repair.
+  bool recovers = false;         // It is in repair, and large enough to go first.
   bool yields = false;           // It would recover, but is a successor that must not go first.
 
   static QueueOrder of(std::int64_t since, const Workload& workload, bool grows, std::int64_t due,
@@ -56,6 +56,9 @@ struct Waiting {
   bool is_holder = false;  // It has a reservation that a fair order must not take from it.
   bool recovers = false;   // QueueOrder describes this.
   bool in_repair = false;  // WorkloadState describes this.
+  /// From this time on, it may become a holder. It is INT64_MAX under a profile without
+  /// reservations.
+  std::int64_t reserves_from = INT64_MAX;
 
   QueueOrder order() const {
     return QueueOrder::of(evicted_at.value_or(workload->created), *workload, grows, due, recovers);
@@ -117,9 +120,10 @@ struct WindowItem {
   std::uint32_t lane = 0;                       // as of Waiting
   bool competes = false, is_holder = false;     // as of Waiting
   bool recovers = false, in_repair = false;     // as of Waiting
+  std::int64_t reserves_from = INT64_MAX;       // as of Waiting
   bool hides_more = false;  // Its lane has further active gangs, which the window does not show.
 
-  bool may_reserve(std::int64_t now) const { return competes || due <= now; }
+  bool may_reserve(std::int64_t now) const { return reserves_from <= now; }
 
   QueueOrder order() const {
     return QueueOrder::of(evicted_at.value_or(workload->created), *workload, grows, due, recovers);
@@ -139,7 +143,8 @@ inline WindowItem item_of(const Waiting& gang) {
           gang.competes,
           gang.is_holder,
           gang.recovers,
-          gang.in_repair};
+          gang.in_repair,
+          gang.reserves_from};
 }
 
 /// A refused gang that may become the holder of a reservation.

@@ -63,11 +63,11 @@ struct GangCondition {
   bool has_terminating_pods = false;  // It may move as a whole once they are gone.
   bool may_be_scaled_away = false;    // It is a PodGroup, whose pods alone show that it is wanted.
   bool lacks_pods = false;            // Too few pods exist for it to start.
-  bool lacks_ranks = false;     // It is a Job that runs below its minimum, because pods are gone.
+  bool lacks_ranks = false;     // It is a Job that is below its minimum, at least for the moment.
   bool has_idle_slots = false;  // It runs, and can do without the slots whose pods do not appear.
   bool lacks_slots = false;  // It is below its minimum, because slots are missing, open or held up.
   bool lacks_members =
-      false;  // It is a PodGroup that runs below its minimum, because pods are gone.
+      false;  // It is a PodGroup or Job that runs below its minimum, because pods are gone.
   bool has_broken_group = false;  // The same holds for an optional subgroup that still has pods.
   /// The gang may stay below its minimum for this long, in place of WaitLimits::max_wait.
   std::optional<std::int64_t> grace_period = {};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// DueTimes: when a waiting gang is due under `backfill.enabled` (docs/guide/backfill.md).
+// DueTimes: when a waiting gang is due, and so may reserve nodes (docs/guide/backfill.md).
 //
 // One owner: Cycle, which tells it of each node. Times are nanoseconds.
 #pragma once
@@ -23,6 +23,11 @@ class DueTimes {
 
   /// `since`: its time in the order of its queue. INT64_MIN without backfill, and never with it.
   std::int64_t of(const Workload& workload, std::int64_t since) const;
+  /// Returns true if the gang goes first among its priority after it has lost a node, and is due at
+  /// once. With backfill, its limit decides instead.
+  bool favors_repair(const Workload& workload) const {
+    return profile_.reserves() && !enabled() && workload.total_gpus() > profile_.large_gpus;
+  }
 
  private:
   config::Profile profile_;

@@ -129,11 +129,9 @@ Session open_tuning(const TuneFlags& flags, RacePlan& plan, Messages& messages, 
   return open_samples(
       flags.run, input, flags.samples, messages, exit, [&](const config::Settings& settings) {
         plan.baseline = named_profile(settings, flags.baseline);
-        const Space space =
-            flags.space.empty()
-                ? default_space(settings, plan.baseline,
-                                plan.objective.metric.kind == Metric::Kind::kTrainingShare)
-                : read_space(flags.space, settings, plan.baseline, errors);
+        const Space space = flags.space.empty()
+                                ? default_space(settings, plan.baseline)
+                                : read_space(flags.space, settings, plan.baseline, errors);
         require_none(errors, messages);
         for (const std::string& each : idle_axes(space))
           messages.warning(flags.space + ": " + each);

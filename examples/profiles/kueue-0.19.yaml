@@ -50,7 +50,7 @@ profiles:
     largeGpus: 64                   # a gang with more GPUs is large
     headStart: 48h                  # a large gang with a limit is due this much earlier
     noLimitDelay: 24h               # a gang without a limit is due this long after its arrival
-    maxDelay: 0s                    # no gang is due later than this; 0s means no bound
+    maxDelay: 0s                    # any gang reserves after this wait, also without enabled; 0s turns that off
     maxOverrun: 1h                  # this long after its limit, a gang counts as having none
     maxGuess: 72h                   # no reservation waits for a gang without a limit that has run this long
   flavorWithoutRequests: false      # true: a pod set without requests takes a flavor of its gang or queue
@@ -58,8 +58,6 @@ profiles:
   batch: 256                        # 1..4096 workloads planned in one cycle of rounds: Sequential
   search:                           # long searches, with rounds: Sequential and while time goes on
     treeSteps: 800000               # steps for a gang tree in all; a refusal after so many is no proof
-    maxSteps: 200000                # accepted, and has no effect
-    stepNanoseconds: 50             # accepted, and has no effect
   index:                            # counts kept between decisions; the answers do not depend on them
     maxKeys: 32                     # 0..4096 shapes of requests; 0 counts every leaf each time
     maxAgeCycles: 10000             # cycles without use after which the counts of a shape are dropped

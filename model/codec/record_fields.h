@@ -35,9 +35,9 @@ inline constexpr auto kFields<CycleRecord> = fields<CycleRecord>(
     field("cycle", &CycleRecord::cycle), field("evicted", &CycleRecord::evicted),
     field("finished", &CycleRecord::finished), field("firstInput", &CycleRecord::first_input),
     left_out(&CycleRecord::starts), left_out(&CycleRecord::not_grown), left_out(&CycleRecord::use),
-    left_out(&CycleRecord::inputs), field("now", &CycleRecord::now, INT64_MIN),
-    field("planned", &CycleRecord::planned), field("refused", &CycleRecord::refused),
-    field("replacements", &CycleRecord::replacements));
+    left_out(&CycleRecord::overdue), left_out(&CycleRecord::inputs),
+    field("now", &CycleRecord::now, INT64_MIN), field("planned", &CycleRecord::planned),
+    field("refused", &CycleRecord::refused), field("replacements", &CycleRecord::replacements));
 
 template <>
 inline constexpr auto kFields<GangEdits> = fields<GangEdits>(

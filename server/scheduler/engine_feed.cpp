@@ -248,7 +248,6 @@ void EngineFeed::decide(Instant instant, const Turn& turn) {
     const bool is_redefined = std::exchange(told_, known_) != known_;
     tell_unevaluated(std::exchange(retells_, false) || is_redefined, turn);
     tell_starts(is_new, turn.now);
-    if (gangs_.awaits_orders()) mark_overdue(turn.now);
   }
   gangs_.end_observations();
 }
@@ -319,15 +318,11 @@ void EngineFeed::tell_starts(bool all, std::int64_t now) {
   }
 }
 
-void EngineFeed::mark_overdue(std::int64_t now) {
-  next_start_ = INT64_MAX;
-  for (const core::ReservedStart& start : starts_) {
-    if (start.time > now && !start.is_guess) next_start_ = std::min(next_start_, start.time);
-    for (const core::GangId id : start.overdue) {
-      const auto key = keys_.find(id);
-      const live::GangPtr gang = key == keys_.end() ? nullptr : gangs_.find(key->second);
-      if (live::may_run(gang) && !gang->overdue) gangs_.edit(key->second).overdue = true;
-    }
+void EngineFeed::mark_overdue(const core::CycleRecord& record) {
+  for (const core::GangId id : record.overdue) {
+    const auto key = keys_.find(id);
+    const live::GangPtr gang = key == keys_.end() ? nullptr : gangs_.find(key->second);
+    if (live::may_run(gang) && !gang->overdue) gangs_.edit(key->second).overdue = true;
   }
 }
 
@@ -394,6 +389,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
   take_growth_reasons(record);
   if (record.use && places_) use_.push_back(*record.use);
   if (record.starts) starts_ = *record.starts;
+  mark_overdue(record);
   reopen_scaled_gangs(record);
 }
 

@@ -55,7 +55,7 @@ class EngineFeed {
   /// Returns how the ledger of use has changed since the last call.
   std::vector<core::UseRecord> take_use() { return std::exchange(use_, {}); }
 
-  std::int64_t next_deadline() const { return std::min(engine_->next_deadline(), next_start_); }
+  std::int64_t next_deadline() const { return engine_->next_deadline(); }
 
  private:
   /// The inputs of one instant. Its time goes between the two parts.
@@ -83,7 +83,7 @@ class EngineFeed {
   void take(const core::Replacement& replacement, std::int64_t now);
   void reopen_scaled_gangs(const core::CycleRecord& record);
   void tell_starts(bool all, std::int64_t now);
-  void mark_overdue(std::int64_t now);
+  void mark_overdue(const core::CycleRecord& record);
   void tell_unevaluated(bool all, const Turn& turn);
   void set_reason(const std::string& key, core::Reason reason, const std::string& message,
                   const std::string& queue);
@@ -100,9 +100,8 @@ class EngineFeed {
   std::set<std::string> with_start_;         // the gangs that have been told one
   /// The end and the key of each backoff that a gang shows as its reason.
   std::set<std::pair<std::int64_t, std::string>> backoffs_;
-  std::int64_t next_start_ = INT64_MAX;  // At this time, gangs may begin to block a reservation.
-  bool retells_ = false;                 // All gangs of a shape must get its new reason.
-  bool decided_ = false;                 // the engine has had an instant
+  bool retells_ = false;  // All gangs of a shape must get its new reason.
+  bool decided_ = false;  // the engine has had an instant
   std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision
   Places untold_;  // they differ from known_, and no gang uses them
   live::HashMap<std::string, core::GangId> ids_;

@@ -138,7 +138,7 @@ struct Survey::Planned {
   /// Plans that gang, or all that wait. The last plan stays if it has the answer.
   void plan(std::optional<std::size_t> alone) {
     if (has_all) return;
-    is_counted = is_counted && !engine.profile().backfill;  // a plan ends the reservations
+    is_counted = is_counted && !may_reserve();  // a plan ends the reservations
     if (!decisions.empty()) engine.follow({});
     has_all = !alone;
     decisions = alone ? engine.run({*alone}) : engine.run(backlog());
@@ -152,6 +152,8 @@ struct Survey::Planned {
     return positions;
   }
 
+  bool may_reserve() const { return engine.may_reserve(backlog()); }
+
   std::optional<Summary> summary_of(const core::Decision& decision) const {
     const core::WorkloadState& gang = *waiting.at(decision.workload);
     const bool never_fits = decision.outcome == core::Outcome::kNever;
@@ -163,13 +165,13 @@ struct Survey::Planned {
   /// Testing the remedies uses up the plan.
   core::Evidence evidence_of(const core::Decision& decision) {
     has_all = false;
-    is_counted = is_counted && !engine.profile().backfill;
+    is_counted = is_counted && !may_reserve();
     return engine.explain(decision, core::Depth::kRemedies);
   }
 
   /// Null: it was not evaluated.
   const core::Decision* decision_of(std::size_t position) {
-    plan(engine.stands_alone(position) ? std::optional(position) : std::nullopt);
+    plan(engine.stands_alone(position) && !may_reserve() ? std::optional(position) : std::nullopt);
     const auto found =
         std::find_if(decisions.begin(), decisions.end(),
                      [&](const core::Decision& each) { return each.workload == position; });
@@ -210,8 +212,8 @@ Survey::~Survey() = default;
 bool Survey::follow(const StateChanges& changes, std::int64_t now) {
   seq_ = changes.seq;
   planned_->engine.suppose_time(now);
-  // With backfill, the time changes decisions.
-  if (planned_->engine.profile().backfill) planned_->has_all = planned_->is_counted = false;
+  // The time moves reservations.
+  if (planned_->may_reserve()) planned_->has_all = planned_->is_counted = false;
   if (changes.budget_counts != planned_->engine.options().budget_counts) {
     planned_->engine.suppose_budgets(changes.budget_counts);
     planned_->has_all = false;
@@ -280,7 +282,7 @@ void Survey::count_hosts() {
   if (std::exchange(own.is_counted, true)) return;
   own.take_plan_back();
   own.counted_censuses();
-  if (own.engine.profile().backfill) own.engine.reserve_for(own.backlog());
+  if (own.may_reserve()) own.engine.reserve_for(own.backlog());
   own.uses = output::host_uses(own.engine);
 }
 

@@ -48,6 +48,7 @@ struct Plan {
   std::optional<std::set<GangId>> holders = {};  // These gangs are Waiting::is_holder from now on.
   bool has_unreached_blocked = false;  // The plan ended before a Blocked gang could reserve.
   std::optional<UseRecord> use = {};
+  std::vector<GangId> overdue = {};  // CycleRecord describes these.
 
   /// Returns true if it admits a gang, or promises room to one.
   bool moves_gangs() const;

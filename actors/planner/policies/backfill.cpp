@@ -82,6 +82,19 @@ bool has_deleted_host(const Cluster& cluster, const Admission& hosts) {
 
 }  // namespace
 
+bool Backfill::is_needed(const PlanContext& context, const std::vector<Window>& windows,
+                         std::span<const Blocked> blocked) const {
+  const config::Profile& profile = context.options->profile;
+  if (!profile.reserves()) return false;
+  const auto has_due_gang = [&](const Window& window) {
+    return std::ranges::any_of(window.items, [&](const WindowItem& item) {
+      return item.is_holder || item.may_reserve(context.time());
+    });
+  };
+  return profile.backfill || replaces_holders_ || !blocked.empty() || !reservations_.empty() ||
+         !reported_.empty() || std::ranges::any_of(windows, has_due_gang);
+}
+
 void Backfill::begin(const PlanContext& context) {
   context_ = &context;
   if (context.time() != now_) {
@@ -101,6 +114,7 @@ void Backfill::begin(const PlanContext& context) {
 /// Only the times of a start are kept, because its numbers belong to the old books.
 void Backfill::inherit(const Backfill& earlier) {
   last_hosts_ = earlier.last_hosts_;
+  replaces_holders_ = earlier.replaces_holders_ || !earlier.reported_.empty();
   for (auto& [flavor, last] : last_hosts_) {
     last.start =
         std::make_shared<const ExpectedStart>(ExpectedStart{.end = last.start->end,
@@ -148,10 +162,10 @@ bool Backfill::may_replace(const Blocked& gang, const Reservation& reservation) 
   const bool is_in_plain_order =
       !gang.item.is_holder && !holder.item.is_holder && !holder.item.competes;
   if (is_in_plain_order || was_displaced(gang.item.gang)) return false;
-  const bool passes = outranks(*context_, entrant(gang), entrant(holder)) ||
-                      (compete(*context_, entrant(gang), entrant(holder)) &&
-                       could_reclaim(*context_, *gang.item.workload, *holder.item.workload,
-                                     reservation.start->borrowed));
+  const bool passes =
+      outranks(*context_, entrant(gang), entrant(holder)) ||
+      (compete(*context_, entrant(gang), entrant(holder)) &&
+       owns_borrowed_quota(*context_, *gang.item.workload, reservation.start->borrowed));
   const auto is_reserved = [&](FlavorId flavor) {
     return uses(*reservation.start, context_->definitions->flavors[index(flavor)]);
   };
@@ -322,8 +336,7 @@ bool Backfill::binds(const Reservation& reservation, const Borrower& gang) const
   const bool goes_first =
       holder.item.competes ? outranks(*context_, entrant_of(*context_, gang.order), entrant(holder))
                            : plans_before(gang.order, holder.item.order());
-  return !goes_first &&
-         !could_reclaim(*context_, workload, *holder.item.workload, reservation.start->borrowed) &&
+  return !goes_first && !owns_borrowed_quota(*context_, workload, reservation.start->borrowed) &&
          !yields_to_share(reservation, workload);
 }
 
@@ -435,11 +448,9 @@ void Backfill::report(Plan& plan, std::set<GangId> unserved) {
   for (const Reservation& each : all) {
     starts.push_back({each.holder.item.gang, each.start->end, each.start->is_guess,
                       each.start->needs_guess || each.start->is_guess});
-    if (each.start->end <= now_ && each.start->kept_until == INT64_MAX)
-      starts.back().overdue = timeline_.in_the_way(each.start->end, each.start->cells);
   }
   if (starts != starts_ || is_new_) plan.starts = starts_ = std::move(starts);
-  is_new_ = false;
+  is_new_ = replaces_holders_ = false;
 }
 
 }  // namespace tessera::core

@@ -43,6 +43,10 @@ class Backfill {
   /// `worlds` outlives this.
   explicit Backfill(ClusterCache& worlds) : timeline_(worlds) {}
 
+  /// Returns false if a plan of these gangs has no reservation to make or to end. Without
+  /// `backfill.enabled` that is the usual case, and the plan then pays nothing for reservations.
+  bool is_needed(const PlanContext& context, const std::vector<Window>& windows,
+                 std::span<const Blocked> blocked) const;
   /// Begins without reservations. The context stays valid until the next begin() or the last use.
   void begin(const PlanContext& context);
   /// The definitions have changed.
@@ -144,7 +148,8 @@ class Backfill {
   std::vector<ReservedStart> starts_;                              // as reported
   std::vector<Found> found_;                                       // by future
   std::map<std::string, LastHosts> last_hosts_;                    // by the name of the flavor
-  bool is_new_ = true;  // it has reported nothing, but an earlier one may have
+  bool is_new_ = true;             // it has reported nothing, but an earlier one may have
+  bool replaces_holders_ = false;  // An earlier one has reported holders, which only a report ends.
 };
 
 }  // namespace tessera::core

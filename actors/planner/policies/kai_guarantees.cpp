@@ -7,7 +7,9 @@ namespace tessera::core {
 
 KaiGuarantees::KaiGuarantees(const PlanContext& context) : context_(context) {
   // The requests of the queues are those from before the plan, so their usage must be too.
-  if (context.options->profile.kai_actions == 0) return;
+  if (context.options->profile.kai_actions == 0 &&
+      context.definitions->inventory->kai_queues.empty())
+    return;
   shares();
   if (context.preemptions == nullptr) return;
   for (const auto& [gang, promised] : context.preemptions->promises) {
@@ -32,8 +34,7 @@ const KaiShares& KaiGuarantees::shares() {
 }
 
 bool KaiGuarantees::is_needed(const Workload& workload, const PlanQueue& queue) const {
-  return queue.is_kai && context_.options->profile.kai_actions != 0 && !workload.is_preemptible() &&
-         !context_.options->ignore_quota;
+  return queue.is_kai && !workload.is_preemptible() && !context_.options->ignore_quota;
 }
 
 KaiAmounts KaiGuarantees::left(QuotaNode node) {

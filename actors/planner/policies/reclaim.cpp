@@ -17,13 +17,12 @@ bool policy_reclaims(const PlanContext& context, const PlanQueue& queue, const W
   return policy_allows(queue.preemption.within_cohort, owner, borrower);
 }
 
-/// Returns the queue of a gang whose policy lets it evict the borrower, or null.
-const PlanQueue* evicting_queue(const PlanContext& context, const Workload& gang,
-                                const Workload& borrower, const Borrowed& borrowed) {
-  if (borrowed.empty() || gang.never_preempts || gang.status.spares_others) return nullptr;
-  const PlanQueue* queue = context.definitions->directory.enter(gang).queue;
-  if (queue == nullptr || !queue->quota || !policy_reclaims(context, *queue, gang, borrower))
-    return nullptr;
+/// Returns the gang's queue if the borrower shares quota with it, or null.
+const PlanQueue* lending_queue(const PlanContext& context, const Workload& gang,
+                               const Borrowed& borrowed) {
+  const PlanQueue* queue =
+      borrowed.empty() ? nullptr : context.definitions->directory.enter(gang).queue;
+  if (queue == nullptr || !queue->quota) return nullptr;
   const Ledger& ledger = context.definitions->ledger;
   const QuotaNode ours = *queue->quota, theirs = borrowed[0].first;
   const bool shares_quota =
@@ -90,9 +89,9 @@ Borrowed borrowed_by(const PlanContext& context, Ledger& ledger, const PlanQueue
   return borrowed;
 }
 
-bool could_reclaim(const PlanContext& context, const Workload& owner, const Workload& borrower,
-                   const Borrowed& borrowed) {
-  const PlanQueue* queue = evicting_queue(context, owner, borrower, borrowed);
+bool owns_borrowed_quota(const PlanContext& context, const Workload& owner,
+                         const Borrowed& borrowed) {
+  const PlanQueue* queue = lending_queue(context, owner, borrowed);
   if (queue == nullptr) return false;
   const Ledger& ledger = context.worlds->current().ledger();
   const QuotaNode ours = *queue->quota, theirs = borrowed[0].first;
@@ -109,8 +108,10 @@ bool could_reclaim(const PlanContext& context, const Workload& owner, const Work
 
 bool could_evict_for_share(const PlanContext& context, const Workload& gang,
                            const FutureBorrower& borrower) {
-  const PlanQueue* queue = evicting_queue(context, gang, borrower.workload, borrower.borrowed);
-  if (queue == nullptr) return false;
+  const PlanQueue* queue = lending_queue(context, gang, borrower.borrowed);
+  if (queue == nullptr || gang.never_preempts || gang.status.spares_others ||
+      !policy_reclaims(context, *queue, gang, borrower.workload))
+    return false;
   Ledger& ledger = borrower.quota;
   const QuotaNode ours = queue->quota.value(), theirs = borrower.borrowed[0].first;
   const auto [our_side, their_side] = ledger.sides(ours, theirs);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether one waiting gang could evict another as soon as that one starts, because it would borrow
-// the quota of the first. Backfill asks this of the holder of a reservation.
+// Whether one waiting gang has a right to the quota that another would borrow. Backfill asks this
+// of the holder of a reservation.
 #pragma once
 
 #include <utility>
@@ -18,9 +18,10 @@ using Borrowed = std::vector<std::pair<QuotaNode, QuotaColumn>>;
 Borrowed borrowed_by(const PlanContext& context, Ledger& ledger, const PlanQueue& queue,
                      const std::vector<PodSetDecision>& pod_sets);
 
-/// Returns true if `owner` fits its queue's own quota now, and may take that back from `borrower`.
-bool could_reclaim(const PlanContext& context, const Workload& owner, const Workload& borrower,
-                   const Borrowed& borrowed);
+/// Returns true if `owner` fits its queue's own quota now, and the borrower would take some of
+/// that.
+bool owns_borrowed_quota(const PlanContext& context, const Workload& owner,
+                         const Borrowed& borrowed);
 
 /// A holder at the time of its reserved start.
 struct FutureBorrower {

@@ -100,14 +100,12 @@ void read_axes(config::ValueReader& file, reader::Value map, const std::string& 
 
 }  // namespace
 
-Space default_space(const config::Settings& settings, const config::Profile& baseline,
-                    bool tries_long_jobs) {
-  const config::Profile long_jobs = config::long_jobs_profile();
+Space default_space(const config::Settings& settings, const config::Profile& baseline) {
   Space space;
   for (const config::Profile& profile : settings.profiles) {
-    const bool is_long_jobs =
-        profile.name == long_jobs.name && config::differences(profile, long_jobs).empty();
-    if (tries_long_jobs || !is_long_jobs) space.push_back({profile});
+    const bool is_part_of_general =
+        profile.name == "backfill" || profile.name == "goodput" || profile.name == "long-jobs";
+    if (!is_part_of_general) space.push_back({profile});
   }
   // The user's own profiles come first, so that a small --runs cannot leave them out.
   const config::Settings built_in = config::built_in_settings();
@@ -115,7 +113,7 @@ Space default_space(const config::Settings& settings, const config::Profile& bas
     return built_in.find_profile(each.base.name) == nullptr;
   });
   // These are single points, so that a random draw from the large grids cannot miss them.
-  for (config::Profile patient : {config::default_profile(), config::goodput_profile()}) {
+  for (config::Profile patient : {config::default_profile(), config::general_profile()}) {
     for (const std::int64_t halves : {1, 4, 12}) {
       patient.max_patience = halves * config::kNanosPerHour / 2;
       space.push_back({patient});
@@ -184,8 +182,8 @@ std::vector<config::Profile> draw_candidates(const Space& space, const config::S
   const auto take = [&](config::Profile profile) {
     std::vector<std::int64_t> values;
     for (const config::ProfileField& field : config::profile_fields()) {
-      // Without backfill its other keys have no effect, and would only multiply the candidates.
-      if (!profile.backfill && field.path.starts_with("backfill."))
+      // A key without effect would only multiply the candidates.
+      if (field.why_without_effect(profile) != nullptr)
         field.set(profile, field.get(config::default_profile()));
       values.push_back(field.get(profile));
     }

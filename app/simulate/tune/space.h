@@ -24,9 +24,8 @@ struct Grid {
 using Space = std::vector<Grid>;
 
 /// The profiles of the settings, several patient ones, and a grid around the baseline over the keys
-/// that the schema marks. `general` stands for the built-in `long-jobs`, unless that is requested.
-Space default_space(const config::Settings& settings, const config::Profile& baseline,
-                    bool tries_long_jobs = false);
+/// that the schema marks. Of the built-in profiles, it has `default`, `general` and `kueue-0.19`.
+Space default_space(const config::Settings& settings, const config::Profile& baseline);
 
 /// With any error, the space must not be used.
 Space read_space(const std::string& file, const config::Settings& settings,

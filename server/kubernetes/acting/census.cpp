@@ -300,6 +300,10 @@ core::GangCondition condition_of(const Mirror& mirror, const core::WorkloadState
   out.recall_fails_job = job != nullptr && std::ssize(pods.unbound) > job->spare_failures;
   out.has_added_pods = progress.ran && pods.bound >= progress.size;
   if (workload.is_made_of_pods()) add_member_rules(mirror, slots, out);
+  // Its controller may be unable to create a pod, for example because of a ResourceQuota.
+  if (out.lacks_ranks && out.runs && pods.has_idle_slots && job != nullptr &&
+      !job->completions.in_turns)
+    out.lacks_members = true;
   out.has_stuck_pod = has_stuck_pod(slots);
   out.in_repair = is_in_repair(gang, slots, pods, out, progress);
   add_backoff(mirror, slots, pods, progress, out);
