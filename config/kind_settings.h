@@ -43,6 +43,8 @@ struct KindSettings {
   std::vector<KindDefaults> defaults;
   /// These are no keys of the file: see Settings::kind_rules().
   bool elastic_topology = true, grouped_slices = true, newer_manifests = true;
+  /// A required level holds in either dialect, or its gang is Invalid. Kueue passes over it.
+  bool keeps_levels = true;
 
   /// The operator has said that KAI schedules this cluster.
   bool kai_cluster() const { return dialect.value_or(default_dialect) == Dialect::kKai; }

@@ -55,6 +55,7 @@ struct Settings {
     rules.elastic_topology = kinds.elastic_topology && profile_for().elastic_topology;
     rules.newer_manifests = profile_for().newer_manifests;
     rules.grouped_slices = kinds.grouped_slices && rules.newer_manifests;
+    rules.keeps_levels = profile_for().pod_constraints;
     return rules;
   }
 };

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/drafts/shapes.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
 
@@ -114,12 +115,16 @@ SharedTopology kai_constraint(Reading& in, const Cursor& name, const Cursor& req
   const std::optional<Cursor> named = name.scalar().empty() ? default_topology(in) : name;
   if (required.scalar().empty() && preferred.scalar().empty()) return nullptr;
   if (named) return constraint_of(in, *named, required, preferred);
+  // Without a name, the gang gets a topology that has its levels.
+  if (in.keeps_levels() && !required.scalar().empty())
+    return constraint_of(in, name, required, preferred);
   (required ? required : preferred).warn(kNoTopologyNamed);
   return nullptr;
 }
 
 SharedTopology kai_constraint(Reading& in, const Cursor& metadata) {
-  if (!in.kai()) return nullptr;
+  if (!in.kai() && !(in.keeps_levels() && metadata.value["annotations"][kKaiRequired]))
+    return nullptr;
   return kai_constraint(in, metadata.annotation(kKaiTopology), metadata.annotation(kKaiRequired),
                         metadata.annotation(kKaiPreferred));
 }
@@ -141,20 +146,40 @@ void add_levels_of_role(Reading& in, GangShape& shape, std::size_t r) {
   GroupDraft leaf = std::exchange(root, {});
   leaf.name = role.pods.name;
   root.topology = std::exchange(leaf.topology, std::move(levels));
+  leaf.topology_of_pod_sets = false;
   root.children.push_back(std::move(leaf));
+}
+
+/// The levels that the root has so far move to a group below it.
+void constrain_whole_gang(GangShape& shape, SharedTopology levels) {
+  if (shape.root.topology) {
+    GroupDraft inner = std::exchange(shape.root, {});
+    inner.name = inner.is_leaf() ? shape.roles[inner.role].pods.name : "all";
+    shape.root.children.push_back(std::move(inner));
+  }
+  shape.root.topology = std::move(levels);
 }
 
 }  // namespace
 
 void add_dialect_constraints(Reading& in, GangShape& shape) {
-  if (!in.kai()) return add_kueue_constraints(shape, in.root.fault({}).where);
-  if (!shape.root.topology) {
-    shape.root.topology = kai_constraint(in, in.annotation(kKaiTopology),
-                                         in.annotation(kKaiRequired), in.annotation(kKaiPreferred));
+  if (!in.kai()) add_kueue_constraints(shape, in.root.fault({}).where);
+  if (!in.kai() && !in.keeps_levels()) return;
+  const auto levels_of_object = [&] {
+    return kai_constraint(in, in.annotation(kKaiTopology), in.annotation(kKaiRequired),
+                          in.annotation(kKaiPreferred));
+  };
+  if (in.kai() && !shape.root.topology) {
+    shape.root.topology = levels_of_object();
+  } else if (!in.kai() && in.header->annotations.contains(kKaiRequired)) {
+    if (SharedTopology levels = levels_of_object()) constrain_whole_gang(shape, std::move(levels));
   }
   for (std::size_t r = 0; r < shape.roles.size(); ++r) {
     if (!shape.roles[r].has_own_levels) add_levels_of_role(in, shape, r);
   }
+  // A flat gang has Kueue's levels in its pod sets, but a tree needs groups for them.
+  if (in.kai() && in.keeps_levels() && !is_flat(shape))
+    add_kueue_constraints(shape, in.root.fault({}).where);
 }
 
 }  // namespace tessera::ingest

@@ -192,6 +192,7 @@ struct GangDraft {
   std::optional<bool> never_preempts;
   bool keeps_surplus = false;  // This is Workload::keeps_surplus.
   std::vector<Error> invalid;
+  std::vector<Error> unmet_levels;  // They make a gang Invalid that has not started.
   std::vector<std::string> not_honoured;
   std::vector<core::SiblingRule> sibling_rules;  // Their levels may still be aliases.
   bool has_random_name = false;    // A gang with another name continues it when it restarts.

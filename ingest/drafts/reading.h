@@ -86,6 +86,10 @@ class Reading {
   Reading& operator=(const Reading&) = delete;
 
   bool kai() const { return dialect == Dialect::kKai; }
+  /// It is false under `kueue-0.19`, and where `group --dialect` shows another scheduler's reading.
+  bool keeps_levels() const {
+    return input.settings.keeps_levels && !(input.everything && input.settings.dialect);
+  }
   /// Of the object, else of the owners that handed off to it. `key` is a constant.
   Cursor annotation(std::string_view key);
   /// A cursor in the object, or in a text that was made from it.

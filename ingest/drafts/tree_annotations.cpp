@@ -168,10 +168,15 @@ void warn_unused_tree_annotations(Reading& in) {
       read.insert(in.findings.annotations_read.begin(), in.findings.annotations_read.end());
     }
     if (read.contains(key)) continue;
-    in.annotation(key).warn(
+    const Error unused = in.annotation(key).fault(
         in.kai() ? with_code("UnknownPath", "has no effect: it names no group of this workload" +
                                                 in.context.speller.did_you_mean(key, keys))
                  : "has no effect under Kueue's rules");
+    if (in.keeps_levels() && key.starts_with("topology-required.") && !value.empty()) {
+      for (GangDraft& gang : in.gangs) gang.unmet_levels.push_back(unused);
+    } else {
+      in.context.warnings.push_back(unused);
+    }
   }
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/groups/dialects.h"
 
+#include "ingest/annotations/annotation_keys.h"
 #include "ingest/drafts/tree_annotations.h"
 
 namespace tessera::ingest {
@@ -12,7 +13,7 @@ struct DialectMarks {
   unsigned kueue = 0, kai = 0;
 
   void add(std::string_view key, unsigned weight) {
-    if (key.starts_with("kueue.x-k8s.io/")) kueue |= weight;
+    if (key.starts_with("kueue.x-k8s.io/") && key != annotation::kSafeToForce) kueue |= weight;
     if (key.starts_with("kai.scheduler/") || key == "runai/queue" || key == queue_label ||
         is_tree_annotation(key))
       kai |= weight;

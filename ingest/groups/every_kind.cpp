@@ -50,7 +50,8 @@ std::vector<std::string> phrases_left(const Reading& in) {
   std::set<std::string_view> seen;
   for (const std::string_view phrase : in.not_honoured) {
     if (!seen.insert(phrase).second ||
-        (in.kai() && read.contains(phrase.substr(phrase.find(' ') + 1))))
+        ((in.kai() || phrase.starts_with("annotation kai.scheduler/topology")) &&
+         read.contains(phrase.substr(phrase.find(' ') + 1))))
       continue;
     left.emplace_back(phrase);
     if (phrase.starts_with("annotation kai.scheduler/"))

@@ -14,6 +14,7 @@
 #include "ingest/groups/every_kind.h"
 #include "ingest/groups/kai_terms.h"
 #include "ingest/groups/pod_groups.h"
+#include "ingest/groups/unmet_levels.h"
 #include "ingest/kinds/declared/built_in.h"
 #include "ingest/kinds/declared/declared_gangs.h"
 #include "ingest/kinds/declared/resolution.h"
@@ -329,6 +330,7 @@ bool Grouper::run_rule(const Head& head, Reading& in, const std::function<void()
     if (!input_.everything && owners_.job(head.node) != nullptr) visit_below(head, nullptr, true);
     return false;
   }
+  find_unmet_levels(in);
   warn_unused_tree_annotations(in);
   tell_refused(in);
   take_gangs(head, in);

@@ -13,6 +13,7 @@
 #include "ingest/groups/controllers.h"
 #include "ingest/groups/draft_workload.h"
 #include "ingest/groups/pod_groups.h"
+#include "ingest/groups/unmet_levels.h"
 #include "ingest/link/exclusive_pods.h"
 #include "ingest/link/expected_members.h"
 #include "ingest/link/names.h"
@@ -42,6 +43,7 @@ struct Linked {
   bool released = false;    // a pod of it has a node, and does not terminate
   bool left_alone = false;  // it is suspended, and not for Tessera to resume
   bool prepaid = false;     // A Workload of Kueue holds its quota.
+  std::vector<Error> unmet_levels = {};
 
   /// A held gang of a server has a quota reservation, but shows no admission.
   bool has_domains() const {
@@ -198,6 +200,8 @@ void Linker::add_workload_objects(const config::KindSettings& settings) {
       linked.workload.origin = {owner->api_version, owner->kind, owner->name, owner->uid,
                                 replica_of_workload(header)};
     }
+    if (settings.keeps_levels)
+      linked.unmet_levels = unmet_levels(context_, header, linked.workload.gang);
     unsized_.add(linked_.size(), linked.workload);
     linked_.push_back(std::move(linked));
   }
@@ -233,6 +237,8 @@ void Linker::add_pod_groups(const config::KindSettings& settings) {
       at = linked_.size();
       linked_.push_back({std::move(gang.workload), &header, gang.role, gang.settled, false, true});
       resolve_priority(header, linked_.back());
+      if (settings.keeps_levels)
+        linked_.back().unmet_levels = unmet_levels(context_, header, linked_.back().workload.gang);
     }
     if (settings.replaces_kai == true)
       linked_[*at].marks.node_pool = header.label(settings.node_pool_label);
@@ -242,6 +248,13 @@ void Linker::add_pod_groups(const config::KindSettings& settings) {
                                          header.namespace_name, owner.name),
                             *at);
     }
+  }
+  for (std::size_t p = 0; settings.keeps_levels && p < context_.pods.size(); ++p) {
+    const std::optional<std::size_t> group = pod_groups_.group_of(p);
+    if (!group) continue;
+    Linked& linked = linked_[group_positions_[*group]];
+    if (linked.unmet_levels.empty() && !linked.from_object)
+      linked.unmet_levels = unmet_levels(context_, context_.pods[p].header, linked.workload.gang);
   }
 }
 
@@ -313,6 +326,7 @@ void Linker::add_gang(GangDraft& gang, const config::KindSettings& settings) {
   }
   Linked& linked = linked_[gang.workload = *at];
   take_marks(gang, linked);
+  if (own) linked.unmet_levels = std::move(gang.unmet_levels);
   if (!own) read_preemption_hints(*gang.header, linked.workload);
   if (!pod_group && gang.kind != nullptr && is_service_kind(gang.kind->group, gang.kind->kind))
     linked.workload.is_service = true;
@@ -510,6 +524,8 @@ LinkedWorkloads Linker::store() {
       workload.held_by = "its deletion (metadata.deletionTimestamp)";
     }
     settle_missing_priority_class(linked, waits);
+    if (waits && !linked.prepaid && workload.invalid.empty())
+      workload.invalid = std::move(linked.unmet_levels);
     const bool is_new = linked.header->role == Role::kRequest && workload.created == INT64_MIN;
     if (waits && is_new) workload.created = now;
     context_.inventory.workloads.push_back(std::move(linked.workload));

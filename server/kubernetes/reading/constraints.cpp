@@ -4,6 +4,9 @@
 #include <nlohmann/json.hpp>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/annotations/foreign_requests.h"
+#include "ingest/annotations/required_levels.h"
+#include "ingest/fields/field_text.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/node_filter_reader.h"
@@ -69,6 +72,18 @@ class ConstraintReader {
       apart_.push_back({{"labelSelector", rule["labelSelector"]},
                         {"topologyKey", rule["topologyKey"]},
                         {"matchLabelKeys", rule.value("matchLabelKeys", Json::array())}});
+    }
+  }
+
+  /// The scheduler does not learn of an owner whose kind it cannot read.
+  void read_level_of_lone_pod(const core::Origin& owner) {
+    if (!around_.has_locks || is_in_group() || !kueue_workload_of(pod_).empty() ||
+        ingest::foreign_pod_group(pod_["metadata"], pod_["spec"]))
+      return;
+    for (Value each = pod_["metadata"]["annotations"].first(); each; each = each.next()) {
+      if (!each.text().empty() && ingest::required_level_scope(each.key()))
+        refuse(ingest::member("metadata.annotations", each.key()) + ": " +
+               ingest::lone_pod_level_text(owner.kind));
     }
   }
 
@@ -289,6 +304,7 @@ live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value objec
   constraints.read_spread();
   if (!pod.released() && !has_ended(object)) {
     constraints.read_shared_gpus();
+    if (pod.unread_owner) constraints.read_level_of_lone_pod(*pod.unread_owner);
     if (pod.binds) constraints.refuse_binding(needs_of_kube_scheduler(object));
     if (pod.binds) constraints.require_device_plugins(pod.request);
     constraints.read_volumes(pod.binds, false);
