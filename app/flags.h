@@ -54,7 +54,8 @@ struct InputFlags {
   bool like_kueue = false;
   std::string namespace_name = {};         // It is for the objects of -f that name none.
   std::optional<config::Dialect> dialect;  // in place of kinds.dialect
-  bool tells_errors = true;  // If it is false, the command reports faulty objects itself.
+  bool tells_errors = true;       // If it is false, the command reports faulty objects itself.
+  bool needs_whole_state = true;  // The command ends if an error could change its answer.
 
   /// By --server, or by $TESSERA_SERVER if no other input is named.
   bool reads_server() const;

@@ -38,6 +38,12 @@ void tell_error(const Error& error, Messages& messages, ExitCode& exit) {
   exit.add(error.code == ErrorCode::kNotFound ? Exit::kNotFound : Exit::kInvalid);
 }
 
+[[noreturn]] void end_without_answer(const std::string& what, Messages& messages,
+                                     const ExitCode& exit) {
+  messages.note("no answer is given, because a part of " + what + " could not be read");
+  throw CommandError(static_cast<Exit>(exit.value()), "");
+}
+
 /// The listed workloads, then those of the trace.
 std::vector<const core::Workload*> decided(const ingest::Loaded& input,
                                            const std::vector<std::size_t>& list) {
@@ -310,6 +316,8 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
   session.settings =
       recorded ? config::parse_settings(dump->setup.configuration, "of the server").settings
                : read_settings(run.config, messages, exit);
+  if (messages.errors() > 0 && input.needs_whole_state)
+    end_without_answer("the configuration", messages, exit);
   const std::string profile =
       recorded && input.profile.empty() ? dump->setup.profile : input.profile;
   session.settings.named_profile = profile;
@@ -332,7 +340,8 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
     if (dump)
       loader.read_text(dump->objects, input.snapshot.empty() ? "server" : input.snapshot,
                        ingest::Role::kState);
-    if (input.reads_kubernetes()) read_live(input.live, loader, progress, messages);
+    if (input.reads_kubernetes())
+      session.unknown_queues = read_live(input.live, loader, progress, messages);
     read_paths(input, loader);
     std::vector<ingest::Loaded> all = loader.finish_all();
     session.input = std::make_shared<ingest::Loaded>(std::move(all[0]));
@@ -349,6 +358,9 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
   for (const auto& [reader, read] : session.other_readings) {
     for (const Error& error : read->errors) tell_error(error, messages, exit);
   }
+  // A server answers in spite of the objects that it cannot read, and so does a copy of it.
+  if (session.input->lacks_state && input.needs_whole_state && input.tells_errors && !dump)
+    end_without_answer("the state of the cluster", messages, exit);
   session.profile = choose_profile(session.settings, profile, *session.input, messages);
   messages.detail(std::to_string(session.input->objects) + " objects, " +
                   std::to_string(session.input->bytes) + " bytes; profile " + session.profile.name +
@@ -429,6 +441,13 @@ void Session::continue_from(const core::UseRecord& use) {
   for (core::Workload& each : input->inventory.workloads)
     each.status.holds_reservation =
         std::count(use.holders.begin(), use.holders.end(), each.key()) > 0;
+}
+
+void require_queues(const Session& session) {
+  if (session.unknown_queues.empty()) return;
+  throw CommandError(Exit::kDenied, "the answer is unknown, because the queues cannot be read: " +
+                                        session.unknown_queues +
+                                        ". Pass --ignore-quota to check only the nodes");
 }
 
 core::EngineOptions engine_options(const Session& session) {

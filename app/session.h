@@ -3,8 +3,8 @@
 // found.
 //
 // Every command that reads objects starts with a Session. Engines share the objects, so nothing
-// changes them once an OfflineScheduler was made. Errors are reported and counted, and the valid
-// rest is used (exit code 3).
+// changes them once an OfflineScheduler was made. Errors are reported and counted (exit code 3).
+// The valid rest is used, unless what is left out could change the answer.
 #pragma once
 
 #include <cstdint>
@@ -33,6 +33,7 @@ struct Session {
   std::shared_ptr<const core::UseLedger> past_use;
   bool repairs_as_cluster = false;  // A simulation has `--repair Cluster`.
   bool is_of_files = true;          // Unlike a server or a cluster, files may lack objects.
+  std::string unknown_queues;       // It says why the queues of a cluster could not be read.
 
   /// Takes over the ledger and the holders of a scheduler.
   void continue_from(const core::UseRecord& use);
@@ -64,6 +65,9 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
 /// By position, the workloads that -n and --only leave. The name of an object means all its gangs.
 std::vector<bool> chosen_workloads(const Session& session, const std::string& namespace_name,
                                    const std::string& only, Messages& messages, ExitCode& exit);
+
+/// Ends the command if the cluster has queues that the session lacks.
+void require_queues(const Session& session);
 
 /// The options of the engine that the configuration decides.
 core::EngineOptions engine_options(const Session& session);

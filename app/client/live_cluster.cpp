@@ -24,8 +24,8 @@ kubernetes::Access access_of(const LiveFlags& flags) {
   return *std::move(access);
 }
 
-void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
-               Messages& messages) {
+std::string read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
+                      Messages& messages) {
   std::size_t count = 0;
   const auto page = [&](const std::string& resource, std::string_view text, std::size_t objects) {
     if (!flags.reads_gangs && resource == kubernetes::gang_resource().name()) return;
@@ -33,9 +33,10 @@ void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progres
     progress.say("reading " + resource + ", " + std::to_string(count += objects) +
                  " objects so far");
   };
-  const auto read = kubernetes::dump_cluster(
-      access_of(flags), {page, [&](const std::string& text) { messages.warning(text); }});
-  if (read) return;
+  const auto read =
+      kubernetes::dump_cluster(access_of(flags), lease_of(flags),
+                               {page, [&](const std::string& text) { messages.warning(text); }});
+  if (read) return *read;
   const int code = read.error().code;
   throw CommandError(code == 401 || code == 403 ? Exit::kDenied : Exit::kUnreachable,
                      "the Kubernetes API server cannot be read: " + read.error().message);

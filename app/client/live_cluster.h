@@ -28,8 +28,9 @@ struct LiveFlags {
 
 /// Like kubectl, it uses the service account of its pod if there is no kubeconfig.
 kubernetes::Access access_of(const LiveFlags& flags);
-void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
-               Messages& messages);
+/// Returns why the queues could not be read, or an empty text.
+std::string read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
+                      Messages& messages);
 
 /// Throws a UsageError if --lease is not a valid name.
 kubernetes::Name lease_of(const LiveFlags& flags);

@@ -145,6 +145,7 @@ class Inquiry {
     InputFlags input = flags_.input;
     input.tells_errors = flags_.run.verbose || !input.request.empty() || !input.cluster.empty();
     session_ = open_session(flags_.run, input, messages_, exit_);
+    if (!input.request.empty() && !flags_.ignore_quota) require_queues(session_);
     read_past_use();
     for (core::Workload& each : session_.input->inventory.workloads) {
       const RecordedGang* gang = gangs.of(each);

@@ -89,18 +89,30 @@ void narrow(const ScheduleFlags& flags, const ingest::WhatIf& what_if, Session& 
   for (const std::size_t i : list) ingest::apply(*resolved, inventory.workloads[i]);
 }
 
-std::vector<std::size_t> planned(const ScheduleFlags& flags, const Session& session) {
-  std::vector<std::size_t> list = session.input->to_place;
-  const std::vector<std::size_t>& waiting = session.input->waiting_state;
-  if (flags.with_waiting) list.insert(list.end(), waiting.begin(), waiting.end());
+std::vector<std::size_t> with_waiting(std::vector<std::size_t> list, const Session& session) {
+  list.append_range(session.input->waiting_state);
   return list;
+}
+
+/// The waiting workloads take their turn, but only --with-waiting shows what became of them.
+std::vector<Decision> decide(core::OfflineScheduler& engine, const Session& session,
+                             const ScheduleFlags& flags) {
+  const ingest::Loaded& input = *session.input;
+  if (input.to_place.empty() && !flags.with_waiting) return engine.run({});
+  std::vector<Decision> decisions = engine.run(with_waiting(input.to_place, session));
+  std::erase_if(decisions, [&](const Decision& each) {
+    return !flags.with_waiting && each.evictions.empty() &&
+           std::ranges::binary_search(input.waiting_state, each.workload);
+  });
+  return decisions;
 }
 
 void tell_waiting(std::size_t waiting, Messages& messages) {
   if (waiting == 0) return;
-  messages.note(counted(static_cast<std::int64_t>(waiting),
-                        "waiting workload in -C is not counted; --with-waiting plans it too",
-                        "waiting workloads in -C are not counted; --with-waiting plans them too"));
+  messages.note(
+      counted(static_cast<std::int64_t>(waiting),
+              "workload waits in the cluster and takes its turn; --with-waiting shows it",
+              "workloads wait in the cluster and take their turn; --with-waiting shows them"));
 }
 
 /// Names the workloads of -f that are not placed since they are state already: they hold a place,
@@ -416,6 +428,7 @@ int schedule(const ScheduleFlags& flags) {
   if (flags.output.format == "patch") input.keep = ingest::Keep::kGangs;
   Session session = open_session(flags.run, input, messages, exit);
   check_outputs({{"--summary-json", flags.summary_file}}, flags.input, session);
+  if (!flags.ignore_quota) require_queues(session);
   narrow(flags, what_if, session, messages, exit);
 
   core::EngineOptions options = engine_options(session);
@@ -425,7 +438,9 @@ int schedule(const ScheduleFlags& flags) {
   options.ends_evictions = flags.evict;
   options.now = now;
   core::OfflineScheduler engine(session.state(), options);
-  std::vector<std::size_t> list = planned(flags, session);
+  const std::vector<std::size_t>& request = session.input->to_place;
+  const std::vector<std::size_t> list =
+      flags.with_waiting ? with_waiting(request, session) : request;
   tell_accounting(session, engine, engine.accounting(), list, flags.output, messages);
   if (flags.ignore_quota) messages.note("quota is not checked (--ignore-quota)");
   tell_required_apart(session, flags, messages);
@@ -439,7 +454,7 @@ int schedule(const ScheduleFlags& flags) {
     const Progress progress("deciding", messages.volume() != Volume::kQuiet);
     const std::int64_t start = steady_nanoseconds();
     if (flags.replace) answer.replaced = engine.replace();
-    answer.decisions = engine.run(list);
+    answer.decisions = decide(engine, session, flags);
     answer.nanoseconds = steady_nanoseconds() - start;
   }
   if (flags.replace && answer.replaced.empty()) messages.note("no admitted gang lacks nodes");
@@ -498,6 +513,7 @@ void add_schedule(CLI::App& app, Run& run) {
   add_cluster_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_profile_flag(*command, flags->input);
+  add_lease_flag(*command, flags->input.live);
   command->add_option(
       "-n,--namespace", flags->namespace_name,
       "Use only the workloads of this namespace. Those of -f that name none get it");
@@ -506,8 +522,9 @@ void add_schedule(CLI::App& app, Run& run) {
   add_output_flag(*command, flags->output,
                   {"table", "wide", "json", "name", "pods", "patch", "slurm"});
   add_hostlist_flag(*command, flags->output);
-  command->add_flag("--with-waiting", flags->with_waiting,
-                    "Also place the workloads that wait in the cluster");
+  command->add_flag(
+      "--with-waiting", flags->with_waiting,
+      "Also show the workloads that wait in the cluster. They take their turn in any case");
   command->add_flag("--replace", flags->replace,
                     "First find nodes for admitted gangs that have pods on broken nodes, or that "
                     "still lack nodes");

@@ -102,6 +102,7 @@ void add_validate(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand("validate", "Check manifests for errors");
   const auto flags = std::make_shared<ValidateFlags>();
   flags->input.keep = ingest::Keep::kGangs;
+  flags->input.needs_whole_state = false;
   flags->input.like_kueue = true;
   add_cluster_flag(*command, flags->input);
   add_request_flag(*command, flags->input);

@@ -165,7 +165,7 @@ void FieldCheck::check_map(const Object& object, const FieldTree& tree, Value ma
     if (next == fields.size() || fields[next].name != key) next = position_of(fields, key);
     const Step step{path, key};
     if (next == fields.size()) {
-      tell(object, tree, entry, &step);
+      tell(object, tree, map, entry, &step);
       continue;
     }
     const FieldTree::Field& field = fields[next++];
@@ -237,10 +237,17 @@ void FieldCheck::tell_names(const Object& object, Value at, const Step* path,
   }
 }
 
-void FieldCheck::tell(const Object& object, const FieldTree& tree, Value at, const Step* path) {
+void FieldCheck::tell(const Object& object, const FieldTree& tree, Value map, Value at,
+                      const Step* path) {
   const std::string near = nearest(at.key(), tree.names());
   if (near.empty() && object.from_server && !tree.is_strict()) return;
   ++findings_;
+  // A key beside the right one is a newer field. The status is no part of a request.
+  const bool loses_request =
+      !near.empty() && !map[near] && !object.from_server && object.header.role == Role::kRequest &&
+      !path->text(false).starts_with("status") &&
+      tree.fields()[position_of(tree.fields(), near)].use != FieldTree::Use::kWithoutEffect;
+  if (loses_request) return context_.error(object.header, at, path->text(true), unknown_key(near));
   std::int64_t& told = told_[object.header.kind + " " + path->text(false)];
   if (++told > kObjectsNamed) return;
   context_.warning(object.header, at, path->text(true), unknown_key(near));

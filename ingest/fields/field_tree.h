@@ -72,7 +72,8 @@ class FieldCheck {
   /// wrong with labels and annotations. In an object that an API server gave out (it has a
   /// resourceVersion) a field outside strict trees counts only if a known name is near, since the
   /// server knows newer fields than the tree; names and status are not looked at, since the server
-  /// has made them. Without a tree nothing is judged.
+  /// has made them. Without a tree nothing is judged. In a request, a misspelled field
+  /// that can change the answer is an error.
   void check(const FieldTree* tree, const ObjectHeader& header, reader::Value root);
 
   /// Counts what was not told: of each field only the first objects are named.
@@ -94,7 +95,8 @@ class FieldCheck {
                   const Step* path);
   void tell_names(const Object& object, reader::Value at, const Step* path,
                   const std::vector<std::string>& faults, std::string_view name);
-  void tell(const Object& object, const FieldTree& tree, reader::Value at, const Step* path);
+  void tell(const Object& object, const FieldTree& tree, reader::Value map, reader::Value at,
+            const Step* path);
 
   FieldReader& context_;
   // By kind and field, without the indexes of lists.

@@ -570,7 +570,7 @@ LinkedWorkloads Linker::link(const config::KindSettings& settings) {
   for (auto& [pod, node] : released) pod->record.node = std::move(node);
   for (std::size_t i = 0; i < context_.pods.size(); ++i) add_pod(i);
   unsized_.settle([&](std::size_t owner) -> core::Workload& { return linked_[owner].workload; });
-  unplaced_.warn(context_.warnings);
+  unplaced_.report(context_);
   name_all();
   name_pods();
   LinkedWorkloads result = store();

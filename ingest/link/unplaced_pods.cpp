@@ -32,9 +32,10 @@ constexpr CauseWords kCauseWords[UnplacedPods::kCauses] = {
 
 }  // namespace
 
-void UnplacedPods::add(Cause cause, std::string name) {
+void UnplacedPods::add(Cause cause, std::string name, Role role) {
   Counted& counted = counted_[static_cast<std::size_t>(cause)];
   ++counted.pods;
+  counted.has_request = counted.has_request || role == Role::kRequest;
   counted.names.insert(std::move(name));
 }
 
@@ -42,25 +43,30 @@ void UnplacedPods::add(const PodObject& pod, bool owned, bool has_group) {
   const ObjectHeader& header = pod.header;
   const ObjectHeader::Owner* owner = owned ? nullptr : controller_of(header);
   if (has_group) {
-    add(Cause::kOtherScheduler, header.namespace_name + "/" + header.name);
+    add(Cause::kOtherScheduler, header.namespace_name + "/" + header.name, header.role);
   } else if (!pod.pod_group.empty()) {
     add(named_pod_group(header).empty() ? Cause::kForeignGroup : Cause::kAbsentPodGroup,
-        header.namespace_name + "/" + pod.pod_group);
+        header.namespace_name + "/" + pod.pod_group, header.role);
   } else if (!header.annotation(kWorkloadAnnotation).empty()) {
-    add(Cause::kAbsentWorkload, absent_owner(header));
+    add(Cause::kAbsentWorkload, absent_owner(header), header.role);
   } else if (owner != nullptr && !places_pods_alone(*owner)) {
-    add(is_job_kind(*owner) ? Cause::kAbsentWorkload : Cause::kUnreadKind, owner_text(*owner));
+    add(is_job_kind(*owner) ? Cause::kAbsentWorkload : Cause::kUnreadKind, owner_text(*owner),
+        header.role);
   } else {
-    add(Cause::kLeftOut, header.namespace_name + "/" + header.name);
+    add(Cause::kLeftOut, header.namespace_name + "/" + header.name, header.role);
   }
 }
 
-void UnplacedPods::warn(std::vector<Error>& warnings) const {
+void UnplacedPods::report(ReadContext& context) const {
   for (std::size_t i = 0; i < kCauses; ++i) {
     if (counted_[i].pods == 0) continue;
     const CauseWords& words = kCauseWords[i];
-    warnings.push_back({ErrorCode::kInvalidInput, counted(counted_[i].pods, words.one, words.many) +
-                                                      words.rest + shown_names(counted_[i].names)});
+    const auto cause = static_cast<Cause>(i);
+    const bool is_incomplete = counted_[i].has_request && context.is_whole_input &&
+                               cause != Cause::kOtherScheduler && cause != Cause::kLeftOut;
+    (is_incomplete ? context.errors : context.warnings)
+        .push_back({ErrorCode::kInvalidInput, counted(counted_[i].pods, words.one, words.many) +
+                                                  words.rest + shown_names(counted_[i].names)});
   }
 }
 

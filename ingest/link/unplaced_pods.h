@@ -30,15 +30,17 @@ class UnplacedPods {
 
   /// `owned`: its owner is in the input. `has_group`: so is the PodGroup of KAI that it names.
   void add(const PodObject& pod, bool owned, bool has_group);
-  void warn(std::vector<Error>& warnings) const;
+  /// A cause is an error if a pod of the request lacks its group or its owner.
+  void report(ReadContext& context) const;
 
  private:
   /// `name`: what the warning names: an owner, a group, a pod.
-  void add(Cause cause, std::string name);
+  void add(Cause cause, std::string name, Role role);
 
   struct Counted {
     std::int64_t pods = 0;
     std::set<std::string> names;
+    bool has_request = false;
   };
   std::array<Counted, kCauses> counted_;
 };

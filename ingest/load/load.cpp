@@ -66,16 +66,38 @@ std::string other_form_of(const reader::Object& line) {
   return std::string("Slurm's JSON is not read as a history (right: ") + slurm::kSacctCommand + ")";
 }
 
+/// Returns true if the others can be placed without this object. A job holds nothing itself, since
+/// its pods or its Workload do.
+bool is_dispensable(reader::Value object, std::string_view list_kind, Role role) {
+  const reader::Value own = object["kind"] ? object : object["object"] ? object["object"] : object;
+  const std::string_view kind =
+      own["kind"] ? own["kind"].text() : list_kind.substr(0, list_kind.rfind("List"));
+  if (kind == "Node") return true;
+  if (kind == "Pod") return own["spec"]["nodeName"].text().empty();
+  if (kind == "Workload") return !own["status"]["admission"];
+  const auto is_state = [&](const KindReader& each) {
+    return each.kind == kind && each.role != KindRole::kJob && each.role != KindRole::kPodGroup;
+  };
+  return kind.empty() ? role == Role::kRequest : std::ranges::none_of(known_kinds(), is_state);
+}
+
 }  // namespace
 
 class Loader::State : public reader::Sink {
  public:
-  explicit State(const config::Settings& settings) : settings_(settings) {}
+  explicit State(const config::Settings& settings) : settings_(settings) {
+    context_.is_whole_input = true;
+  }
 
   void object(const reader::Object& object) override;
-  void error(Error error) override { context_.errors.push_back(std::move(error)); }
+  void error(Error error) override {
+    context_.errors.push_back(std::move(error));
+    lacks_state_ = lacks_state_ || role == Role::kState;
+  }
   bool plain_text(std::string_view text, std::string_view file) override {
+    const std::size_t errors = context_.error_count();
     const bool known = slurm_.read(text, file, role, in_trace);
+    if (role == Role::kState) note_lost_state(errors);
     if (known) ++objects_;
     return known;
   }
@@ -95,6 +117,10 @@ class Loader::State : public reader::Sink {
  private:
   enum class Action { kApply, kReplace, kDelete, kIgnore };
 
+  /// `errors` were known before something was read that the answer depends on.
+  void note_lost_state(std::size_t errors) {
+    lacks_state_ = lacks_state_ || context_.error_count() > errors;
+  }
   void watch_event(const reader::Object& event);
   void trace_line(const reader::Object& line);
   bool refuse_other_history(const reader::Object& line);
@@ -123,6 +149,7 @@ class Loader::State : public reader::Sink {
   UnknownKinds unknown_;
   ProvisioningConfigs provisioning_;
   std::int64_t objects_ = 0;
+  bool lacks_state_ = false;
   std::vector<std::string> notes_;
   std::map<std::string, std::string> kept_fields_;  // of Workloads of -f, by key
 };
@@ -135,15 +162,17 @@ void Loader::State::refuse(const reader::Object& object, Value at, std::string f
 void Loader::State::object(const reader::Object& object) {
   const Value root = object.root;
   context_.warnings.insert(context_.warnings.end(), object.warnings.begin(), object.warnings.end());
-  if (in_trace) {
-    trace_line(object);
-  } else if (root["object"].is(reader::Type::kMap) && root["type"] && !root["kind"]) {
+  if (in_trace) return trace_line(object);
+  const std::size_t errors = context_.error_count();
+  if (root["object"].is(reader::Type::kMap) && root["type"] && !root["kind"]) {
     watch_event(object);
   } else if (slurm_.read(object)) {
     ++objects_;
   } else {
     apply(object, Action::kApply);
   }
+  if (context_.error_count() > errors && !is_dispensable(root, object.list_kind, role))
+    lacks_state_ = true;
 }
 
 void Loader::State::watch_event(const reader::Object& event) {
@@ -256,9 +285,9 @@ void Loader::State::trace_line(const reader::Object& line) {
   };
   const std::size_t before = messages(), warnings = context_.warnings.size();
   const bool named = read_metadata(context_, *header, object.root, kind->namespaced, kind->parts);
-  field_check_.check(field_tree_of(kind->table), *header, object.root);
-  if (!named) return;
   const std::size_t errors = context_.error_count();
+  field_check_.check(field_tree_of(kind->table), *header, object.root);
+  if (!named || context_.error_count() > errors) return;
   bool warns = false;
   const bool any = trace_.add(context_, *times, where, [&] {
     kind->read(context_, *header, object.root);
@@ -279,7 +308,7 @@ void Loader::State::apply(const reader::Object& object, Action action) {
   const KindReader* kind = find_kind(header->group, header->kind);
   std::optional<Error> wrong = wrong_version(object, kind, *header);
   if (kind != nullptr && !wrong) return take(*kind, *header, object.root, action);
-  if (wrong && kind->role != KindRole::kJob) return error(*std::move(wrong));
+  if (wrong && kind->role != KindRole::kJob) return context_.errors.push_back(*std::move(wrong));
   unknown_.add(context_, *header, object, std::move(wrong), [&] {
     if (const KindReader* any = unknown_.reader(*header)) take(*any, *header, object.root, action);
   });
@@ -294,7 +323,12 @@ void Loader::State::take(const KindReader& kind, ObjectHeader& header, Value roo
     if (!header.name.empty()) index_.remove(kind, header);
     return;
   }
+  const std::size_t errors = context_.error_count();
   field_check_.check(field_tree_of(kind.table), header, root);
+  if (context_.error_count() > errors) {
+    if (!header.name.empty()) index_.put(kind, header, std::nullopt);
+    return;
+  }
   // What a pod or a workload holds is there all the same.
   header.faulty = !named;
   if (named || kind.role == KindRole::kWorkload) {
@@ -334,8 +368,11 @@ void Loader::State::read(const KindReader& kind, const ObjectHeader& header, Val
 void Loader::State::settle_cluster() {
   core::Inventory& inventory = context_.inventory;
   const live::Batch::Cluster cluster{index_.has(KindRole::kQueue), index_.has(KindRole::kFlavor),
-                                     index_.has(KindRole::kTopology), true,
-                                     [this] { slurm_.add_cluster(notes_); }};
+                                     index_.has(KindRole::kTopology), true, [this] {
+                                       const std::size_t errors = context_.error_count();
+                                       slurm_.add_cluster(notes_);
+                                       note_lost_state(errors);
+                                     }};
   inventory.refused = index_.refused();
   index_.sweep(context_);
   field_check_.finish();
@@ -405,7 +442,8 @@ Result<void> Loader::State::add_rows(std::vector<TraceTable> tables, TraceOption
 
 Loaded Loader::State::finish(std::vector<TraceTable> tables, TraceOptions options) {
   settle_cluster();
-  if (const Result<void> added = add_rows(std::move(tables), options); !added) error(added.error());
+  if (const Result<void> added = add_rows(std::move(tables), options); !added)
+    context_.errors.push_back(added.error());
   Loaded loaded;
   UnknownKinds::Skipped unknown = unknown_.finish(context_);
   loaded.skipped = std::move(unknown.kinds);
@@ -433,6 +471,7 @@ Loaded Loader::State::finish(std::vector<TraceTable> tables, TraceOptions option
   loaded.to_place = std::move(linked.to_place);
   loaded.settled_request = std::move(linked.settled_request);
   loaded.errors = std::move(context_.errors);
+  loaded.lacks_state = lacks_state_;
   loaded.warnings = std::move(context_.warnings);
   loaded.name_faults = std::move(context_.name_faults);
   loaded.has_pods = linked.has_pods;

@@ -61,6 +61,8 @@ struct Loaded {
   bool of_history = false;            // the trace is what a cluster did
   std::string history_fault;          // why it cannot be compared with a simulation
   std::vector<Error> errors;          // exit 3
+  /// An error has left out something that may hold nodes or quota, or that decides who gets them.
+  bool lacks_state = false;
   std::vector<Error> warnings;
   std::vector<Error> name_faults;  // names that the API server would refuse
   std::vector<std::string> notes;  // "no queues in the input"

@@ -177,6 +177,8 @@ class ReadContext : public FieldReader {
   std::int64_t room_for_pod_texts = 200'000;
   /// The pods of this context may be only some of those that exist.
   bool has_some_pods = false;
+  /// No further object can come, as it can in a server.
+  bool is_whole_input = false;
   /// Tessera schedules a cluster, whose controllers will create the pods of these objects.
   bool expects_pods = false;
   /// A kind with WorkloadKind::replica_counts makes gangs only for these replicas.

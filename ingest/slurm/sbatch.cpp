@@ -259,7 +259,11 @@ void SbatchOptions::add_script(const Site& site, Lines script) {
     }
     const std::string other = add(shell_words(line.substr(kDirective.size())), script.number);
     if (other == "hetjob" || other == "packjob") {
-      not_honoured_.emplace("the further components of a heterogeneous job");
+      fault_ = {
+          ErrorCode::kInvalidInput,
+          "Unsupported value: " + other +
+              ": a heterogeneous job is not read: put each component into a script of its own",
+          {"", script.number, 0, "", "#SBATCH"}};
       return;
     }
     if (!other.empty())

@@ -109,7 +109,8 @@ void SlurmInput::add_cluster(std::vector<std::string>& notes) {
   Site& site = state_->site;
   for (const auto& [name, where] : site.included) {
     if (!state_->files.contains(name))
-      site.warn("Include is not followed: add " + name + " with -C", where);
+      site.context.errors.push_back(
+          {ErrorCode::kInvalidInput, "Include is not followed: add " + name + " with -C", where});
   }
   warn_of_dropped_settings(site);
   const std::vector<Layout>& layouts = state_->machines.emplace(site).layouts;

@@ -9,11 +9,13 @@
 
 #include "actors/capacity/state_hash.h"
 #include "ingest/fields/object_header.h"
+#include "ingest/reader/reader.h"
 #include "model/delegation.h"
 #include "server/kubernetes/reading/discovery.h"
 #include "server/kubernetes/reading/gang_record.h"
 #include "server/kubernetes/reading/predecessors.h"
 #include "server/objects/canonical_text.h"
+#include "server/objects/object.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -40,6 +42,12 @@ bool lists_kai_groups(const Resource& resource) {
   return resource.is("scheduling.run.ai", "PodGroup");
 }
 
+std::string key_of(const live::ApiKind& kind, reader::Value object) {
+  const std::string written(object["metadata"]["namespace"].text());
+  const std::string own = !kind.reader.namespaced ? "" : written.empty() ? "default" : written;
+  return kind.key(own, std::string(object["metadata"]["name"].text()));
+}
+
 /// Decides which record stands for a job. A Gang wins over a Workload, unless the Workload holds
 /// its quota. A Workload whose owners are gone holds nothing. Workloads must be read last, and
 /// PodGroups after Gangs.
@@ -55,6 +63,9 @@ class Records {
         continue;
       }
       const bool is_workload = resource.stored->is_workload();
+      if (resource.stored->part == live::ApiKind::Part::kDefinition)
+        definitions_.insert(key_of(*resource.stored, item));
+      has_queues_ = has_queues_ || resource.stored->reader.role == ingest::KindRole::kQueue;
       if (!is_workload) uids_.insert(core::text_hash(item["metadata"]["uid"].text()));
       if (!is_workload && !lists_kai_groups(resource)) continue;
       if (is_workload ? stands_for_its_owner(item) : !was_taken_over(item)) {
@@ -67,6 +78,13 @@ class Records {
     return changed ? std::optional(std::move(text)) : std::nullopt;
   }
   void note_listed(const Resource& resource) { listed_.insert(resource.stored); }
+  /// Takes an object of a queue file. One of the same name in the cluster wins.
+  bool is_in_cluster(reader::Value object) const {
+    const live::ApiKind* kind = live::find_api_kind(
+        ingest::split_api_version(object["apiVersion"].text()).group, object["kind"].text());
+    return kind != nullptr && definitions_.contains(key_of(*kind, object));
+  }
+  bool has_queues() const { return has_queues_; }
 
  private:
   std::string take_gang(reader::Value gang) {
@@ -99,6 +117,8 @@ class Records {
   std::set<const live::ApiKind*> listed_;
   std::unordered_set<std::uint64_t> uids_;
   std::set<std::string, std::less<>> with_gangs_;
+  std::set<std::string> definitions_;
+  bool has_queues_ = false;
 };
 
 Dumped dump_resource(ApiServer& api, const Resource& resource, Records& records,
@@ -129,20 +149,56 @@ Dumped dump_resource(ApiServer& api, const Resource& resource, Records& records,
 
 /// A kind whose conversion webhook is down gets 429 or a server error.
 bool may_skip(const Resource& resource, int code) {
-  if (resource.is("", "Node")) return false;
-  return code == 403 || ((code == 429 || code >= 500) && resource != pod_resource());
+  if (resource.is("", "Node") || resource == pod_resource()) return false;
+  return code == 403 || code == 429 || code >= 500;
+}
+
+bool defines_quota(const Resource& resource) {
+  const ingest::KindRole role =
+      resource.stored == nullptr ? ingest::KindRole::kOther : resource.stored->reader.role;
+  return role == ingest::KindRole::kQueue || role == ingest::KindRole::kFlavor;
+}
+
+/// The chart keeps its `queueFiles` in the ConfigMap that is named after the release.
+Dumped dump_queue_files(ApiServer& api, const Name& release, const Records& records,
+                        const DumpSink& sink) {
+  const Resource maps{"", "v1", "ConfigMap", "configmaps"};
+  Answer answer =
+      call_patiently(api, {"get", maps.name(), maps.path(release.namespace_name, release.name)});
+  reader::Document map;
+  if (answer.code == 404) return {};
+  if (!answer.ok()) return std::unexpected(std::move(answer));
+  live::read_shallow(std::move(answer.body), map);
+  for (reader::Value file = map.root()["data"].first(); file; file = file.next()) {
+    if (!file.key().starts_with("queue-")) continue;
+    std::string text;
+    std::size_t objects = 0;
+    const auto read = live::for_each_value(file.text(), [&](const reader::Object& each) {
+      if (records.is_in_cluster(each.root)) return;
+      live::append_json(each.root, text);
+      text += '\n';
+      ++objects;
+    });
+    sink.page(std::string(file.key()), read ? std::string_view(text) : file.text(), objects);
+  }
+  return {};
 }
 
 }  // namespace
 
-Dumped dump_cluster(const Access& access, const DumpSink& sink) {
+std::expected<std::string, Answer> dump_cluster(const Access& access, const Name& release,
+                                                const DumpSink& sink) {
   ApiServer api(std::make_shared<Credentials>(access, Credentials::kNoTimeout), 1);
   std::set<std::string> done;
   Records records;
+  std::string unknown_queues;
+  bool has_scheduler = false;
   const auto dump = [&](const Resource& resource) -> Dumped {
     Dumped dumped = dump_resource(api, resource, records, sink);
+    if (resource == gang_resource()) has_scheduler = dumped.has_value();
     if (dumped || dumped.error().code == 404) return {};
     if (!may_skip(resource, dumped.error().code)) return dumped;
+    if (defines_quota(resource)) unknown_queues = dumped.error().message;
     sink.skipped(resource.name() + " are left out: " + dumped.error().message);
     return {};
   };
@@ -164,11 +220,14 @@ Dumped dump_cluster(const Access& access, const DumpSink& sink) {
       if (resource.stored == &live::workload_kind()) {
         workloads = resource;
       } else if (Dumped dumped = dump(resource); !dumped) {
-        return dumped;
+        return std::unexpected(dumped.error());
       }
     }
   }
-  return workloads ? dump(*workloads) : Dumped();
+  // Beside the cluster's own queues, a missing one makes a workload wait, and never lets it start.
+  const Dumped files = has_scheduler ? dump_queue_files(api, release, records, sink) : Dumped();
+  if (!files && !records.has_queues()) unknown_queues = files.error().message;
+  return (workloads ? dump(*workloads) : Dumped()).transform([&] { return unknown_queues; });
 }
 
 }  // namespace tessera::kubernetes

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "server/kubernetes/ports/api_server.h"
+#include "server/kubernetes/ports/resource.h"
 
 namespace tessera::kubernetes {
 
@@ -20,8 +21,10 @@ struct DumpSink {
   std::function<void(const std::string& warning)> skipped;
 };
 
-/// Hands over all objects that Tessera reads, and the admissions of its Gangs as Workloads. Fails
-/// if the server does not answer, or if nodes cannot be listed. Waits for the answers.
-std::expected<void, Answer> dump_cluster(const Access& access, const DumpSink& sink);
+/// Hands over all objects that Tessera reads, the admissions of its Gangs as Workloads, and the
+/// queue files of the chart's release. Returns why queues may be missing, or an empty text. Fails
+/// if the server does not answer, or if nodes or pods cannot be listed. Waits for the answers.
+std::expected<std::string, Answer> dump_cluster(const Access& access, const Name& release,
+                                                const DumpSink& sink);
 
 }  // namespace tessera::kubernetes
