@@ -67,7 +67,8 @@ output::Table add_ramp(const LoadPlan& plan, const LoadFigures& figures, LoadTre
     const double rate = plan.rate_at(plan.warmup + plan.duration * (2 * i + 1) / (2 * steps));
     LoadTree& entry = json["ramp"].emplace_back(
         LoadTree{{"rate", rate}, {"offered", step.offered}, {"submitted", step.submitted}});
-    std::vector<std::string> cells{fixed(rate, 1), grouped(step.offered), grouped(step.submitted)};
+    std::vector<std::string> cells{fixed(rate, 1), with_commas(step.offered),
+                                   with_commas(step.submitted)};
     for (const auto& [name, rank] : kShownRanks) {
       entry["submitToDurableSeconds"][name] = or_null(step.durable.percentile(rank));
       cells.push_back(latency_text(step.durable.percentile(rank)));
@@ -147,7 +148,7 @@ std::vector<std::string> load_warnings(const LoadPlan& plan, const LoadFigures& 
   std::vector<std::string> out;
   constexpr int kTooManyRequests = 429;
   if (figures.dropped > 0)
-    out.emplace_back("the rate was not reached: " + grouped(figures.dropped) + " of " +
+    out.emplace_back("the rate was not reached: " + with_commas(figures.dropped) + " of " +
                      grouped(figures.offered(), "gang", "gangs") +
                      " could not be sent. Lower --rate" +
                      (plan.batch > 1 ? "" : ", or use --batch"));
@@ -173,7 +174,7 @@ std::string load_answer(const LoadRecord& record, const LoadFigures& figures,
   const std::int64_t lost = figures.offered() - figures.submitted;
   const double rate = figures.gangs_per_second();
   return "On " + grouped(record.nodes, "node", "nodes") + ", the server accepted " +
-         (rate < kRank ? fixed(rate, 1) : grouped(std::llround(rate))) +
+         (rate < kRank ? fixed(rate, 1) : with_commas(std::llround(rate))) +
          " gangs per second, and had stored 99 % of them after " +
          latency_text(figures.durable.percentile(kRank)) +
          (lost > 0 ? "; " + grouped(lost, "gang", "gangs") + " failed or could not be sent" : "") +
@@ -199,7 +200,7 @@ output::Report load_report(const LoadRecord& record, const LoadFigures& figures,
   std::vector<std::string> codes;
   for (const auto& [code, gangs] : figures.failed_by_code) {
     json["failedByCode"][std::to_string(code)] = gangs;
-    codes.push_back(grouped(gangs) +
+    codes.push_back(with_commas(gangs) +
                     (code == 0 ? " without an answer" : " with " + std::to_string(code)));
   }
   if (record.interrupted) json["interrupted"] = true;
@@ -212,11 +213,11 @@ output::Report load_report(const LoadRecord& record, const LoadFigures& figures,
                          ", " + fixed(figures.gangs_per_second(), 1) + planned + " for " +
                          fixed(seconds(figures.span), 1) + " s; the client used " +
                          fixed(record.client_cores, 2) + " cores");
-  out.parts.emplace_back(grouped(figures.offered()) + " offered: " + grouped(figures.submitted) +
-                         " submitted (" + grouped(figures.admitted) + " admitted), " +
-                         grouped(figures.failed) + " failed" +
-                         (codes.empty() ? "" : " (" + joined(codes) + ")") + ", " +
-                         grouped(figures.dropped) + " dropped");
+  out.parts.emplace_back(
+      with_commas(figures.offered()) + " offered: " + with_commas(figures.submitted) +
+      " submitted (" + with_commas(figures.admitted) + " admitted), " +
+      with_commas(figures.failed) + " failed" + (codes.empty() ? "" : " (" + joined(codes) + ")") +
+      ", " + with_commas(figures.dropped) + " dropped");
   out.parts.emplace_back(add_latencies(figures, json));
   if (plan.ramps())
     out.parts.insert(out.parts.end(), {std::string(), add_ramp(plan, figures, json)});

@@ -13,6 +13,7 @@
 #include "app/only_quota.h"
 #include "app/output_check.h"
 #include "app/session.h"
+#include "ingest/fields/timestamp.h"
 #include "ingest/load/asked_levels.h"
 #include "ingest/load/find_workload.h"
 #include "ingest/load/what_if.h"
@@ -280,7 +281,7 @@ std::string json_list(core::OfflineScheduler& engine, const Answer& answer, cons
   options.version = flags.version == "v1beta1" ? output::AssignmentVersion::kV1Beta1
                                                : output::AssignmentVersion::kV1Beta2;
   if (flags.pack) options.form = output::SliceForm::kPacked;
-  options.now = now_text();
+  options.now = ingest::timestamp_text(wall_time());
   options.kept_fields = &session.input->kept_fields;
   OrderedJson items = OrderedJson::array();
   std::vector<bool> requested(session.input->inventory.workloads.size());

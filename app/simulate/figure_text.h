@@ -7,6 +7,7 @@
 #include <string>
 
 #include "output/text/names.h"
+#include "topology/text/digits.h"
 #include "topology/text/wording.h"
 
 namespace tessera::app {
@@ -19,16 +20,8 @@ inline double seconds(std::int64_t nanoseconds) {
 
 inline std::string age(std::int64_t nanoseconds) { return output::age_text(nanoseconds / kNano); }
 
-/// "10,008"
-inline std::string grouped(std::int64_t number) {
-  constexpr std::size_t kGroup = 3;
-  std::string text = std::to_string(number);
-  for (std::size_t at = text.size(); at > kGroup; at -= kGroup) text.insert(at - kGroup, ",");
-  return text;
-}
-
 inline std::string grouped(std::int64_t number, const char* one, const char* many) {
-  return (grouped(number) + " ").append(word_for(number, one, many));
+  return (with_commas(number) + " ").append(word_for(number, one, many));
 }
 
 inline std::string fixed(double value, int digits) {

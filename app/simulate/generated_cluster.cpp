@@ -7,27 +7,25 @@
 #include <cmath>
 #include <string>
 
+#include "topology/text/digits.h"
+
 namespace tessera::app {
 namespace {
 
 constexpr std::int64_t kCoresOfTray = 144, kGibibytesOfTray = 920;
 
-std::string padded(std::int64_t number, std::size_t digits) {
-  const std::string text = std::to_string(number);
-  return std::string(digits - std::min(digits, text.size()), '0') + text;
-}
-
 std::string generated_node(const ClusterPlan& plan, std::int64_t number, bool ready) {
   const std::int64_t rack = number / plan.trays;
-  const std::string name = "gb-r" + padded(rack, 5) + "-n" + padded(number % plan.trays, 2);
+  const std::string name =
+      "gb-r" + zero_padded(rack, 5) + "-n" + zero_padded(number % plan.trays, 2);
   const std::string resources = R"({"cpu":")" + std::to_string(kCoresOfTray) + R"(","memory":")" +
                                 std::to_string(kGibibytesOfTray) + R"(Gi","nvidia.com/gpu":")" +
                                 std::to_string(plan.gpus) + R"(","pods":"110"})";
   std::string out = R"({"apiVersion":"v1","kind":"Node","metadata":{"name":")" + name +
                     R"(","labels":{"kubernetes.io/hostname":")" + name +
-                    R"(","nvidia.com/gpu.clique":"nvl-)" + padded(rack, 5) +
+                    R"(","nvidia.com/gpu.clique":"nvl-)" + zero_padded(rack, 5) +
                     R"(","topology.kubernetes.io/zone":"zone-)" +
-                    padded(rack / plan.racks_per_block, 4) +
+                    zero_padded(rack / plan.racks_per_block, 4) +
                     R"(","beta.kubernetes.io/arch":"arm64","kubernetes.io/os":"linux")";
   out += !plan.kwok
              ? "}}"

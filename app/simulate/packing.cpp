@@ -164,8 +164,8 @@ output::Report packing_report(const Observed& observed, const std::vector<Packin
                              {"racksInUse", room.racks_in_use},
                              {"startable16", room.startable16},
                              {"strandedGpus", room.stranded_gpus}});
-    sums.add({side->name, grouped(placed_in(*side)), grouped(room.racks_in_use),
-              grouped(room.startable16), grouped(room.stranded_gpus)});
+    sums.add({side->name, with_commas(placed_in(*side)), with_commas(room.racks_in_use),
+              with_commas(room.startable16), with_commas(room.stranded_gpus)});
     columns.push_back({"RACKS " + side->name, kRight});
   }
   output::Table differing(columns);
@@ -176,7 +176,7 @@ output::Report packing_report(const Observed& observed, const std::vector<Packin
     for (const Packing* side : sides) {
       const std::optional<std::int64_t>& count = side->racks[i];
       racks[side->name] = count ? Tree(*count) : Tree();
-      cells.push_back(count ? grouped(*count) : "not placed");
+      cells.push_back(count ? with_commas(*count) : "not placed");
       differs = differs || count != observed.packing.racks[i];
     }
     json["workloads"].push_back({{"workload", observed.workloads[i]}, {"racks", std::move(racks)}});

@@ -108,7 +108,7 @@ Json comparison_json(const core::Comparison& both) {
 
 void add_losses(const core::SimulationResult& result, output::Report& out) {
   const std::string evictions = grouped(result.evictions, "eviction, ", "evictions, ") +
-                                grouped(result.lost_gpu_hours()) + " GPU-hours lost";
+                                with_commas(result.lost_gpu_hours()) + " GPU-hours lost";
   if (result.node_failures > 0)
     out.parts.emplace_back(grouped(result.node_failures, "node failure: ", "node failures: ") +
                            grouped(result.replacements, "replacement, ", "replacements, ") +
@@ -206,11 +206,12 @@ output::Report simulation_summary(const SimulationReport& report) {
   table.add({report.profile, any_time ? percent(result.gpu_use) : "", p50_p95(by_size[0]),
              p95(by_size[1]), p95(by_size[2]),
              all.gangs == 0 ? "" : p50_p95(all) + "/" + age(all.p99),
-             grouped(per_second(result.decisions, report.wall_nanoseconds))});
+             with_commas(per_second(result.decisions, report.wall_nanoseconds))});
   const auto waiting = static_cast<std::int64_t>(result.waiting.size());
   const std::string last =
-      grouped(result.finished) + " finished, " + grouped(result.admitted - result.finished) +
-      " still running, " + grouped(waiting - report.never) + " waiting, " + grouped(report.never) +
+      with_commas(result.finished) + " finished, " +
+      with_commas(result.admitted - result.finished) + " still running, " +
+      with_commas(waiting - report.never) + " waiting, " + with_commas(report.never) +
       " never fit; " +
       (result.evictions > 0 ? grouped(result.evictions, "eviction", "evictions") + ", " : "") +
       grouped(result.decisions, "decision", "decisions") + ", " +

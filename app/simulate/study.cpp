@@ -47,8 +47,9 @@ output::Table losses_of(const Study& study) {
       sum.lost_gpu_seconds += trial.report.result.lost_gpu_seconds;
     }
     if (sum.node_failures == 0) continue;
-    table.add({trials[0].report.profile, grouped(sum.node_failures), grouped(sum.replacements),
-               grouped(sum.evictions), grouped(displaced), grouped(sum.lost_gpu_hours())});
+    table.add({trials[0].report.profile, with_commas(sum.node_failures),
+               with_commas(sum.replacements), with_commas(sum.evictions), with_commas(displaced),
+               with_commas(sum.lost_gpu_hours())});
   }
   return table;
 }
@@ -269,7 +270,7 @@ output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, 
       if (&trials == study.data()) continue;
       verdicts.add({profile, metric.name(), paired.change_text(), paired.verdict_text()});
     }
-    cells.push_back(grouped(waiting));
+    cells.push_back(with_commas(waiting));
     means.add(std::move(cells));
   }
   json["comparisons"] = comparisons_json(study);

@@ -27,7 +27,8 @@ std::string single_profile_answer(const std::vector<Trial>& trials) {
   return start + first + ", and 95 % of the gangs " +
          (wait.ours < 1 ? "started at once"
                         : "waited at most " + wait.metric.value_text(wait.ours)) +
-         (left > 0 ? ", not counting " + grouped(left) + " that still waited at the end." : ".");
+         (left > 0 ? ", not counting " + with_commas(left) + " that still waited at the end."
+                   : ".");
 }
 
 /// The most telling gain and loss of one profile.
@@ -124,7 +125,7 @@ void add_queue_table(const Study& study, output::Report& report) {
         const auto gangs = static_cast<double>(sum.gangs);
         return sum.gangs == 0 ? "" : output::age_text(std::llround(wait / gangs));
       };
-      table.add({trials[0].report.profile, name, grouped(sum.gangs), each(sum.waited),
+      table.add({trials[0].report.profile, name, with_commas(sum.gangs), each(sum.waited),
                  each(sum.p95), total > 0 ? percent(sum.gpu_hours / total) : ""});
     }
   }

@@ -10,17 +10,12 @@
 #include <vector>
 
 #include "topology/parent_forest.h"
+#include "topology/text/digits.h"
 
 namespace tessera::ingest {
 namespace {
 
 using Pairs = std::set<std::pair<std::string, std::uint32_t>>;  // flavor, Symbol of the resource
-
-std::string with_commas(std::size_t number) {
-  std::string text = std::to_string(number);
-  for (std::size_t at = text.size(); at > 3;) text.insert(at -= 3, ",");
-  return text;
-}
 
 /// "ClusterQueue q7 and 12 more: left out: " and the rule.
 void tell(ReadContext& context, const std::string& kind, const std::vector<std::string>& names,

@@ -6,12 +6,10 @@
 #include <cstdio>
 #include <cstring>
 
+#include "topology/text/utf8.h"
+
 namespace tessera::reader {
 namespace {
-
-// The smallest code point of each length in bytes. UTF-8 forbids to write a smaller one in as many
-// bytes.
-constexpr std::uint32_t kSmallest[] = {0, 0, 0x80, 0x800, 0x10000};
 
 // A bit, and the highest bit, of each of eight bytes.
 constexpr std::uint64_t kOnes = 0x0101010101010101u;
@@ -22,29 +20,6 @@ unsigned byte_at(std::string_view text, std::size_t offset) {
 }
 
 bool is_continuation(unsigned byte) { return (byte & 0xC0u) == 0x80u; }
-
-// Length of the well-formed UTF-8 character at `offset` and its code point; length 0 if no such
-// character is there.
-struct Character {
-  std::size_t size = 0;
-  std::uint32_t code = 0;
-};
-
-Character decode(std::string_view text, std::size_t offset) {
-  const unsigned lead = byte_at(text, offset);
-  if (lead < 0x80u) return {1, lead};
-  const std::size_t size = lead >= 0xF0u ? 4 : lead >= 0xE0u ? 3 : 2;
-  if (lead < 0xC2u || lead > 0xF4u || text.size() - offset < size) return {};
-  std::uint32_t code = lead & (0x7Fu >> size);
-  for (std::size_t i = 1; i < size; ++i) {
-    const unsigned byte = byte_at(text, offset + i);
-    if (!is_continuation(byte)) return {};
-    code = (code << 6) | (byte & 0x3Fu);
-  }
-  const bool surrogate = code >= 0xD800 && code <= 0xDFFF;
-  if (code < kSmallest[size] || code > 0x10FFFF || surrogate) return {};
-  return {size, code};
-}
 
 // YAML 1.1, 5.1: c-printable, which leaves out most control characters and two non-characters.
 bool is_printable(std::uint32_t code) {
@@ -104,11 +79,12 @@ std::optional<BadByte> find_bad_byte(std::string_view text) {
       offset += 8;
       continue;
     }
-    const Character character = decode(text, offset);
+    const unsigned byte = byte_at(text, offset);
+    const Utf8Character character =
+        byte < 0x80U ? Utf8Character{byte, 1} : first_character(text.substr(offset));
     char shown[64];
-    if (character.size == 0) {
-      std::snprintf(shown, sizeof shown, "byte 0x%02X is not UTF-8: save the file as UTF-8",
-                    byte_at(text, offset));
+    if (character.bytes == 0) {
+      std::snprintf(shown, sizeof shown, "byte 0x%02X is not UTF-8: save the file as UTF-8", byte);
       return BadByte{offset, shown};
     }
     if (!is_printable(character.code)) {
@@ -116,7 +92,7 @@ std::optional<BadByte> find_bad_byte(std::string_view text) {
                     static_cast<unsigned>(character.code));
       return BadByte{offset, shown};
     }
-    offset += character.size;
+    offset += character.bytes;
   }
   return std::nullopt;
 }

@@ -12,7 +12,5 @@ std::int64_t steady_nanoseconds();
 /// Nanoseconds since the epoch.
 std::int64_t wall_time();
 std::int64_t now_seconds();
-/// RFC 3339, UTC.
-std::string now_text();
 
 }  // namespace tessera

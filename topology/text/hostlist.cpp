@@ -6,6 +6,7 @@
 #include <map>
 #include <tuple>
 
+#include "topology/text/digits.h"
 #include "topology/text/wording.h"
 
 namespace tessera::output {
@@ -36,25 +37,20 @@ bool cut(const std::string& name, Numbered& out) {
   return true;
 }
 
-std::string padded(std::int64_t number, std::size_t width) {
-  std::string digits = std::to_string(number);
-  return digits.size() < width ? std::string(width - digits.size(), '0') + digits : digits;
-}
-
 /// Names with one prefix and suffix; `width` is their padding, 0 for numbers written without
 /// leading zeros.
 using GroupKey = std::tuple<std::string, std::string, std::size_t>;
 
 std::string fold_group(const GroupKey& key, std::vector<std::int64_t> numbers) {
   const auto& [prefix, suffix, width] = key;
-  if (numbers.size() == 1) return prefix + padded(numbers[0], width) + suffix;
+  if (numbers.size() == 1) return prefix + zero_padded(numbers[0], width) + suffix;
   std::string ranges;
   for (std::size_t i = 0; i < numbers.size();) {
     std::size_t j = i;
     while (j + 1 < numbers.size() && numbers[j + 1] == numbers[j] + 1) ++j;
     if (!ranges.empty()) ranges += ',';
-    ranges += padded(numbers[i], width);
-    if (j > i) ranges += '-' + padded(numbers[j], width);
+    ranges += zero_padded(numbers[i], width);
+    if (j > i) ranges += '-' + zero_padded(numbers[j], width);
     i = j + 1;
   }
   return prefix + '[' + ranges + ']' + suffix;
@@ -92,7 +88,7 @@ std::string fold_hosts(std::vector<std::string> names) {
   for (auto& [key, numbers] : groups) {
     std::sort(numbers.begin(), numbers.end());
     const std::string order =
-        std::get<0>(key) + padded(numbers.front(), std::get<2>(key)) + std::get<1>(key);
+        std::get<0>(key) + zero_padded(numbers.front(), std::get<2>(key)) + std::get<1>(key);
     pieces[order] = fold_group(key, std::move(numbers));
   }
   std::string out;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "topology/text/digits.h"
 #include "topology/text/hostlist.h"
 
 namespace tessera::output {
@@ -8,11 +9,6 @@ constexpr std::size_t kLongestNumber = 18;  // fits int64
 constexpr std::size_t kLongestName = 253;
 
 bool digit(char c) { return c >= '0' && c <= '9'; }
-
-std::string padded_number(std::int64_t number, std::size_t width) {
-  std::string digits = std::to_string(number);
-  return digits.size() < width ? std::string(width - digits.size(), '0') + digits : digits;
-}
 
 /// Recursive-descent over one host list. Positions are 1-based columns of the list.
 class Expander {
@@ -82,7 +78,7 @@ class Expander {
     if (to < from) return bad("range " + low + "-" + high + " runs backwards");
     if (static_cast<std::uint64_t>(to - from) >= most_) return too_many();
     if (out.size() + static_cast<std::size_t>(to - from) + 1 > most_) return too_many();
-    for (std::int64_t n = from; n <= to; ++n) out.push_back(padded_number(n, low.size()));
+    for (std::int64_t n = from; n <= to; ++n) out.push_back(zero_padded(n, low.size()));
     return {};
   }
 

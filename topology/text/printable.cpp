@@ -4,35 +4,12 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "topology/text/utf8.h"
+
 namespace tessera {
 namespace {
 
 constexpr char kHex[] = "0123456789abcdef";
-
-/// A character of UTF-8 at the front of a text. `bytes` 0: the first byte begins no character.
-struct Decoded {
-  std::uint32_t code = 0;
-  std::size_t bytes = 0;
-};
-
-Decoded decode(std::string_view text) {
-  const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  const unsigned char lead = byte(0);
-  if (lead < 0x80) return {lead, 1};
-  const std::size_t bytes = lead >= 0xf0 && lead < 0xf5   ? 4
-                            : lead >= 0xe0 && lead < 0xf0 ? 3
-                            : lead >= 0xc2 && lead < 0xe0 ? 2
-                                                          : 0;
-  if (bytes == 0 || text.size() < bytes) return {};
-  std::uint32_t code = lead & (0xffu >> (bytes + 1));
-  for (std::size_t i = 1; i < bytes; ++i) {
-    if ((byte(i) & 0xc0) != 0x80) return {};
-    code = code << 6 | (byte(i) & 0x3fu);
-  }
-  const bool overlong = (bytes == 3 && code < 0x800) || (bytes == 4 && code < 0x10000);
-  const bool surrogate = code >= 0xd800 && code < 0xe000;
-  return overlong || surrogate || code > 0x10ffff ? Decoded{} : Decoded{code, bytes};
-}
 
 /// The control characters above ASCII: C1, marks of direction, breaks of lines, the byte order
 /// mark.
@@ -57,7 +34,7 @@ std::string printable(std::string_view text) {
   std::string out;
   out.reserve(text.size() + 16);
   while (!text.empty()) {
-    const Decoded next = decode(text);
+    const Utf8Character next = first_character(text);
     if (next.bytes == 0 || next.code < 0x20 || next.code == 0x7f) {
       out += "\\x";
       append_hex(out, static_cast<unsigned char>(text[0]), 2);
@@ -78,7 +55,7 @@ std::string escape_json(std::string json) {
   std::string out;
   out.reserve(json.size() + 16);
   for (std::string_view left = json; !left.empty();) {
-    const Decoded next = decode(left);
+    const Utf8Character next = first_character(left);
     const std::size_t bytes = std::max<std::size_t>(1, next.bytes);
     if (next.bytes > 0 && (next.code == 0x7f || is_wide_control(next.code))) {
       out += "\\u";

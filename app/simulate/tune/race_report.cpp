@@ -30,7 +30,7 @@ RaceTree record_json(const RaceRecord& record, bool interrupted) {
 }
 
 std::string record_text(const RaceRecord& record) {
-  return grouped(record.simulated) + " simulated, " + grouped(record.reused) +
+  return with_commas(record.simulated) + " simulated, " + with_commas(record.reused) +
          " reused: " + fixed(seconds(record.wall_nanoseconds), 1) + " s";
 }
 

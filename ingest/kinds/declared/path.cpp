@@ -7,6 +7,7 @@
 
 #include "ingest/fields/field_errors.h"
 #include "topology/text/nearest.h"
+#include "topology/text/utf8.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest {
@@ -141,7 +142,7 @@ class PathParser {
     std::string key;
     while (!syntax_ && !ended() && next() != '"') {
       if (take("\\u")) {
-        append_utf8(code_point(), key);
+        append_character(code_point(), key);
       } else if (!take("\\")) {
         key += text_[at_++];
       } else if (const std::size_t which = std::string_view("\"\\nt").find(next()); which < 4) {
@@ -172,13 +173,6 @@ class PathParser {
     const unsigned low = high < 0xDC00 && take("\\u") ? hex_unit() : 0;
     if (low < 0xDC00 || low > 0xDFFF) wants("the other half of the surrogate pair");
     return 0x10000 + ((high & 0x3FF) << 10) + (low & 0x3FF);
-  }
-
-  static void append_utf8(unsigned point, std::string& out) {
-    constexpr unsigned kLead[] = {0, 0xC0, 0xE0, 0xF0};
-    unsigned more = point < 0x80 ? 0 : point < 0x800 ? 1 : point < 0x10000 ? 2 : 3;
-    out += static_cast<char>(kLead[more] | (point >> (6 * more)));
-    while (more > 0) out += static_cast<char>(0x80 | ((point >> (6 * --more)) & 0x3F));
   }
 
   const std::string_view text_;
