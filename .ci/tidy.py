@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs clang-tidy on each unity group of a build that has no cached pass.
 
-A pass is cached by the hash of the group's own sources and headers, its flags and the rules. The
-most recently changed groups come first. Each source of a library is also compiled alone, because
-it must not depend on the includes of its neighbors.
+A pass is cached by the hash of the group's own sources and headers, its flags and the rules. Each
+source of a library is also compiled alone, because it must not depend on the includes of its
+neighbors.
 """
 
 import argparse
@@ -70,11 +70,11 @@ def groups(build: Path) -> Iterator[Group]:
             yield Group(source, members, flags)
 
 
-def recency() -> dict[Path, int]:
-    """Ranks files by their last change. Uncommitted changes come first."""
+def changed_files(commits: int) -> set[Path]:
+    """Returns the files of so many of the last commits, and those with uncommitted changes."""
     changed = output("git", "diff", "--name-only", "HEAD")
-    changed += output("git", "log", "--format=", "--name-only")
-    return {ROOT / name: rank for rank, name in enumerate(dict.fromkeys(changed.split()))}
+    changed += output("git", "log", f"-{commits}", "--format=", "--name-only")
+    return {ROOT / name for name in changed.split()}
 
 
 @cache
@@ -91,7 +91,7 @@ def has_only_predated_findings(report: str) -> bool:
     return bool(found) and all(each and f"{each[1]} {each[2]}" in PREDATED for each in found)
 
 
-def findings(group: Group, deadline: float | None) -> str:
+def findings(group: Group) -> str:
     flags = [*group.flags, library_flag()]
     tidy = [TIDY, "--quiet", "--checks=-bugprone-suspicious-include"]
     if group.source.is_relative_to(ROOT / "bench"):
@@ -103,25 +103,20 @@ def findings(group: Group, deadline: float | None) -> str:
         commands += [[*alone, str(each)] for each in group.members if each != group.source]
     found = ""
     for command in commands:
-        timeout = None if deadline is None else max(0.0, deadline - time.time())
-        done = subprocess.run(command, capture_output=True, text=True, timeout=timeout)
+        done = subprocess.run(command, capture_output=True, text=True)
         is_excused = done.returncode == 1 and has_only_predated_findings(done.stdout)
         if done.returncode != 0 and not is_excused:
             found += done.stdout or done.stderr or f"{command[0]} ended with {done.returncode}\n"
     return found
 
 
-def check(group: Group, rules: str, deadline: float | None) -> str:
+def check(group: Group, rules: str) -> str:
     """Prints the findings, and returns the outcome."""
     mark = CACHE / group.key(rules)
     if mark.exists():
         return "cached"
-    found = ""
-    try:
-        found = findings(group, deadline)
-        outcome = "failed" if found else "clean"
-    except subprocess.TimeoutExpired:
-        outcome = "not run"
+    found = findings(group)
+    outcome = "failed" if found else "clean"
     if outcome == "clean":
         mark.touch()
     print(f"{found}clang-tidy: {group.name()}: {outcome}", flush=True)
@@ -133,7 +128,7 @@ def main() -> int:
     parser.add_argument("build", type=Path)
     parser.add_argument("paths", nargs="*", help="check only groups with a file below these paths")
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
-    parser.add_argument("--until", type=float, help="stop at this time, in seconds since the epoch")
+    parser.add_argument("--commits", type=int, help="only groups that so many commits changed")
     options = parser.parse_args()
     CACHE.mkdir(parents=True, exist_ok=True)
     for mark in CACHE.iterdir():
@@ -147,11 +142,12 @@ def main() -> int:
         for group in groups(options.build.resolve())
         if any(each.is_relative_to(path) for each in group.members for path in paths)
     ]
-    ranks = recency()
-    chosen.sort(key=lambda group: min(ranks.get(each, 0) for each in group.files()))
+    if options.commits:
+        changed = changed_files(options.commits)
+        chosen = [group for group in chosen if changed.intersection(group.files())]
     with ThreadPoolExecutor(options.jobs) as pool:
-        outcomes = list(pool.map(lambda group: check(group, rules, options.until), chosen))
-    counts = (f"{outcomes.count(each)} {each}" for each in ("cached", "clean", "failed", "not run"))
+        outcomes = list(pool.map(lambda group: check(group, rules), chosen))
+    counts = (f"{outcomes.count(each)} {each}" for each in ("cached", "clean", "failed"))
     print(f"clang-tidy: {len(chosen)} groups: {', '.join(counts)}")
     return int("failed" in outcomes)
 
