@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <concepts>
 #include <cstdint>
 #include <string>
 
@@ -15,7 +16,7 @@ inline std::string zero_padded(std::int64_t number, std::size_t width) {
 }
 
 /// Writes a number as in "10,008".
-inline std::string with_commas(std::int64_t number) {
+std::string with_commas(std::integral auto number) {
   constexpr std::size_t kGroup = 3;
   std::string text = std::to_string(number);
   for (std::size_t at = text.size(); at > kGroup; at -= kGroup) text.insert(at - kGroup, ",");
