@@ -43,7 +43,8 @@ struct KindSettings {
   std::vector<KindDefaults> defaults;
   /// These are no keys of the file: see Settings::kind_rules().
   bool elastic_topology = true, grouped_slices = true, newer_manifests = true;
-  /// A required level holds in either dialect, or its gang is Invalid. Kueue passes over it.
+  /// A required level holds in either dialect, or its gang is Invalid. A gate of a template holds
+  /// its gang. Kueue passes over both.
   bool keeps_levels = true;
 
   /// The operator has said that KAI schedules this cluster.

@@ -8,6 +8,7 @@
 #include "ingest/kinds/registry.h"
 #include "ingest/link/caps.h"
 #include "ingest/link/claims.h"
+#include "ingest/link/hard_constraints.h"
 #include "ingest/link/managed_gangs.h"
 #include "ingest/link/node_check.h"
 #include "ingest/link/node_pools.h"
@@ -70,6 +71,12 @@ ingest::LinkedWorkloads Batch::link(ingest::Keep keep) {
   if (linked.grouping) settle_requests(context_, *linked.grouping);
   if (keep < ingest::Keep::kEverything)
     settle_requests(context_, settings_, context_.inventory.workloads);
+  if (keep < ingest::Keep::kEverything && settings_.profile_for().pod_constraints) {
+    for (const auto* waiting : {&linked.to_place, &linked.waiting_state}) {
+      for (const std::size_t each : *waiting)
+        settle_hard_constraints(context_, context_.inventory.workloads[each]);
+    }
+  }
   settle_managed_gangs(context_, settings_, linked);
   restrict_to_node_pools(settings_.kinds.node_pool_label, context_.inventory.workloads, linked);
   return linked;

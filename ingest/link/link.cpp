@@ -115,7 +115,6 @@ void take_marks(const GangDraft& gang, Linked& linked) {
   if (!linked.marks.node_pool) linked.marks.node_pool = gang.kai.node_pool;
   linked.left_alone = scheduled == "false";
   take_refusal(*gang.header, linked.workload);
-  if (scheduled == "true") hold_for_template_gates(gang, linked.workload);
 }
 
 /// The pod set of a member, and its rank there.
@@ -326,6 +325,10 @@ void Linker::add_gang(GangDraft& gang, const config::KindSettings& settings) {
   }
   Linked& linked = linked_[gang.workload = *at];
   take_marks(gang, linked);
+  const std::string_view scheduled = gang.header->annotation(annotation::kScheduled);
+  const bool is_outside_cluster = scheduled.empty() && !context_.expects_pods && own;
+  if (scheduled == "true" || (is_outside_cluster && settings.keeps_levels))
+    hold_for_template_gates(gang, linked.workload);
   if (own) linked.unmet_levels = std::move(gang.unmet_levels);
   if (!own) read_preemption_hints(*gang.header, linked.workload);
   if (!pod_group && gang.kind != nullptr && is_service_kind(gang.kind->group, gang.kind->kind))

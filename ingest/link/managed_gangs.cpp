@@ -19,7 +19,7 @@ void check_device_claims(core::Workload& workload) {
   if (!missing.empty() && workload.held_by.empty())
     workload.held_by = std::string(missing) + ", which does not exist yet";
   for (const std::string& phrase : workload.not_honoured) {
-    if (phrase.starts_with("allocationMode All in ") || phrase.starts_with("firstAvailable in "))
+    if (phrase.starts_with("allocationMode All in "))
       workload.invalid.push_back(
           {ErrorCode::kConflict, "spec.resourceClaims: " + phrase +
                                      " cannot be counted: request an exact number of devices"});

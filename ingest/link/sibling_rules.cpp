@@ -157,10 +157,12 @@ class RuleLinker {
         has_hosts())
       return true;
     // In a cluster, the connector keeps a constraint by host, and an anti-affinity to other pods.
-    const bool must_hold = context_.expects_pods && rule.is_required;
-    if (!must_hold) add_not_honoured(workload_, repels ? kAntiAffinityPhrase : kSpreadPhrase);
-    if (must_hold && !is_by_host && (!repels || selected > 0))
+    const bool is_refused = rule.is_required && !is_by_host && (!repels || selected > 0);
+    if (is_refused) {
       refuse(repels ? kAntiAffinityRefusal : kSpreadRefusal);
+    } else if (!rule.is_required || !context_.expects_pods) {
+      add_not_honoured(workload_, repels ? kAntiAffinityPhrase : kSpreadPhrase);
+    }
     return false;
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/objects/class_objects.h"
 
+#include "ingest/objects/node_filter_reader.h"
 #include "ingest/objects/nodes.h"
 
 namespace tessera::ingest {
@@ -41,7 +42,9 @@ void read_priority_class(ReadContext& context, const ObjectHeader& header, Value
 void read_runtime_class(ReadContext& context, const ObjectHeader& header, Value root) {
   const std::size_t errors = context.error_count();
   const Value overhead = context.map(header, root, "overhead", "");
-  RuntimeClassObject read{header.name, context.amounts(header, overhead, "podFixed", "overhead")};
+  RuntimeClassObject read{
+      header.name, context.amounts(header, overhead, "podFixed", "overhead"),
+      read_node_filter(context, header, context.map(header, root, "scheduling", ""), "scheduling")};
   if (context.error_count() == errors) context.runtime_classes.push_back(std::move(read));
 }
 

@@ -38,6 +38,8 @@ class NeedsReader {
         !read_spread_constraints(context_, header_, pod_, own_labels(), needs_.sibling_rules);
     needs_.spreading_fault =
         read_spreading_annotation(context_, header_, pod_, needs_.sibling_rules);
+    if (!needs_.spreading_fault)
+      needs_.spreading_fault = oversized_selector(context_, header_, pod_);
     return std::move(needs_);
   }
 

@@ -26,7 +26,7 @@ inline constexpr const char *kClaimsPhrase = "resource claims", *kPortsPhrase = 
                             *kSpreadingPhrase = "spreading over topology domains",
                             *kLeafLabelPhrase = "label kai.scheduler/subgroup-name";
 inline constexpr const char* kPeersPhrase = "pod affinity to the pods of other gangs";
-/// In a cluster, a gang with such a required term cannot start.
+/// A gang with such a required term cannot start.
 inline constexpr const char
     *kSpreadRefusal =
         "spec.topologySpreadConstraints: DoNotSchedule must select exactly one pod of each gang, "
@@ -56,7 +56,7 @@ struct PodNeeds {
   std::vector<topology::Symbol> features;    // The node must have these labels (node_features.h).
   bool binds_ports = false, repels = false;  // where the locks come from
   std::vector<core::SiblingRule> sibling_rules;  // A selector of shares may still be empty.
-  std::optional<Error> spreading_fault;          // Kueue's annotation has a wrong value.
+  std::optional<Error> spreading_fault;          // A required rule cannot be read.
   // The pod has terms or constraints that are none of these.
   bool other_affinity = false, other_anti_affinity = false, other_spread = false;
 

@@ -131,6 +131,7 @@ struct LimitRangeObject {
 struct RuntimeClassObject {
   std::string name;
   topology::Amounts overhead;
+  topology::NodeFilter scheduling = {};  // The API server adds it to each pod of the class.
 };
 
 /// The resources that nodes have. Each is a row of numbers over all cells, so there is a cap.

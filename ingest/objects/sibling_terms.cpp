@@ -228,4 +228,26 @@ std::optional<Error> read_spreading_annotation(FieldReader& context, const Objec
   return std::nullopt;
 }
 
+std::optional<Error> oversized_selector(FieldReader& context, const ObjectHeader& header,
+                                        const WrittenPod& pod) {
+  std::size_t number = 0;
+  for (Value each = pod.spec["topologySpreadConstraints"].first(); each;
+       each = each.next(), ++number) {
+    const Value selector = each["labelSelector"];
+    std::size_t entries =
+        2 * std::size_t{selector["matchLabels"].size() + each["matchLabelKeys"].size()};
+    for (Value rule = selector["matchExpressions"].first(); rule; rule = rule.next())
+      entries += 1 + rule["values"].size();
+    if (entries <= kMostSelectorEntries || each["whenUnsatisfiable"].text() == "ScheduleAnyway")
+      continue;
+    return Error{ErrorCode::kConflict,
+                 "Too many: a selector has at most " + std::to_string(kMostSelectorEntries) +
+                     " keys and values together",
+                 context.where(header, selector,
+                               item(pod.spec_path + ".topologySpreadConstraints", number) +
+                                   ".labelSelector")};
+  }
+  return std::nullopt;
+}
+
 }  // namespace tessera::ingest

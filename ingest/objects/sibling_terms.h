@@ -35,4 +35,8 @@ std::optional<Error> read_spreading_annotation(FieldReader& context, const Objec
                                                const WrittenPod& pod,
                                                std::vector<core::SiblingRule>& rules);
 
+/// Returns the fault of a spread constraint with `DoNotSchedule` whose selector exceeds the limit.
+std::optional<Error> oversized_selector(FieldReader& context, const ObjectHeader& header,
+                                        const WrittenPod& pod);
+
 }  // namespace tessera::ingest

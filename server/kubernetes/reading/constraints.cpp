@@ -8,6 +8,7 @@
 #include "ingest/annotations/required_levels.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/kinds/registry.h"
+#include "ingest/link/hard_constraints.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/node_filter_reader.h"
 #include "ingest/objects/pod_needs.h"
@@ -90,8 +91,7 @@ class ConstraintReader {
   void read_shared_gpus() {
     for (const char* key : {"gpu-fraction", "gpu-memory"}) {
       if (pod_["metadata"]["annotations"][key])
-        refuse(std::string("metadata.annotations[") + key +
-               "]: Tessera does not share GPUs between pods: request whole GPUs");
+        refuse(std::string("metadata.annotations[") + key + "]" + ingest::kSharedGpuRefusal);
     }
   }
 
