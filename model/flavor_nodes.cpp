@@ -20,6 +20,19 @@ std::vector<std::string> values_of_label(Symbol key, std::span<const topology::N
 
 }  // namespace
 
+bool is_provisioned(const Inventory& inventory, const std::string& flavor) {
+  for (const AdmissionCheckRecord& check : inventory.checks) {
+    if (check.controller != kProvisioningController) continue;
+    for (const ClusterQueueRecord& queue : inventory.cluster_queues) {
+      const auto own = queue.checks.find(check.name);
+      if (own == queue.checks.end()) continue;
+      const auto& flavors = own->second;
+      if (flavors.empty() || std::count(flavors.begin(), flavors.end(), flavor) > 0) return true;
+    }
+  }
+  return false;
+}
+
 std::string why_no_node_is_in(const FlavorRecord& flavor, const topology::TopologySpec* topology,
                               std::span<const topology::NodeRecord> nodes) {
   std::vector<const topology::NodeRecord*> left;

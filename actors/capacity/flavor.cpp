@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "model/delegation.h"
+#include "model/flavor_nodes.h"
 
 namespace tessera::core {
 namespace {
@@ -33,19 +34,6 @@ const topology::TopologySpec* find_topology(const std::vector<topology::Topology
 bool lacks_topologies(const Inventory& inventory) {
   return std::all_of(inventory.topologies.begin(), inventory.topologies.end(),
                      [](const auto& each) { return each.name == kAddedTopology; });
-}
-
-bool is_provisioned(const Inventory& inventory, const std::string& flavor) {
-  for (const AdmissionCheckRecord& check : inventory.checks) {
-    if (check.controller != kProvisioningController) continue;
-    for (const ClusterQueueRecord& queue : inventory.cluster_queues) {
-      const auto own = queue.checks.find(check.name);
-      if (own == queue.checks.end()) continue;
-      const auto& flavors = own->second;
-      if (flavors.empty() || std::count(flavors.begin(), flavors.end(), flavor) > 0) return true;
-    }
-  }
-  return false;
 }
 
 Flavor default_flavor(const Inventory& inventory) {

@@ -21,7 +21,6 @@ apiVersion: kueue.x-k8s.io/v1beta2
 kind: ResourceFlavor
 metadata: {name: queued}
 spec:
-  topologyName: default   # Without a Topology object, the levels come from the labels of the new nodes.
   nodeLabels: {cloud.google.com/gke-nodepool: queued}
   tolerations:
   - {key: cloud.google.com/gke-queued, operator: Equal, value: "true", effect: NoSchedule}

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "model/delegation.h"
+#include "model/flavor_nodes.h"
 #include "topology/derive.h"
 
 namespace tessera::ingest {
@@ -78,6 +79,19 @@ void derive(ReadContext& context) {
   context.further_levels = topology::carried_labels(context.inventory.nodes);
 }
 
+/// The nodes of such a flavor may be yet to come, with whatever levels a gang requires. In a
+/// delegated queue, Kueue orders them, and knows only the levels of a Topology.
+bool is_ordered_by_tessera(const core::Inventory& inventory, const std::string& flavor) {
+  const auto is_delegated_with_it = [&](const core::ClusterQueueRecord& queue) {
+    return !core::delegate_of(queue).empty() &&
+           std::ranges::any_of(queue.groups, [&](const core::ResourceGroup& group) {
+             return std::ranges::contains(group.flavors, flavor, &core::FlavorQuotas::flavor);
+           });
+  };
+  return core::is_provisioned(inventory, flavor) &&
+         std::ranges::none_of(inventory.cluster_queues, is_delegated_with_it);
+}
+
 }  // namespace
 
 void assign_every_pod_a_node(core::Inventory& inventory) {
@@ -89,10 +103,14 @@ void assign_every_pod_a_node(core::Inventory& inventory) {
   hosts.levels = {{topology::hostname_label(), "host", {}}};
   hosts.unlabelled = topology::UnlabelledNodes::kKept;
   bool needed = false;
+  const bool has_no_topology_object =
+      inventory.topologies.empty() || has_derived_topology(inventory);
   for (core::FlavorRecord& flavor : inventory.flavors) {
     if (!flavor.topology.empty()) continue;
-    flavor.topology = hosts.name;
-    needed = true;
+    const bool gets_levels =
+        has_no_topology_object && is_ordered_by_tessera(inventory, flavor.name);
+    flavor.topology = gets_levels ? "default" : hosts.name;
+    needed = needed || !gets_levels;
   }
   if (needed) inventory.topologies.push_back(std::move(hosts));
 }
