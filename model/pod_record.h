@@ -39,9 +39,11 @@ struct PodRecord {
   bool tas_annotated = false;  // carries one of the five TAS annotations
   bool terminating = false;
   std::shared_ptr<const PodCharge> charge = {};
-  SiblingLabels labels = {};  // It is empty if an admission stands for the pod.
+  SiblingLabels labels = {};            // It is empty if an admission stands for the pod.
+  std::vector<SiblingRule> rules = {};  // These keep other pods away. The same holds for them.
 
   PodName key() const { return {namespace_name, name}; }
+  bool may_be_sibling() const { return !labels.empty() || !rules.empty(); }
   bool uses_quota() const { return charge || !kai_queue.empty(); }
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // SiblingRule: where a gang may be placed, given the domains of its siblings. These are the other
-// gangs and bound pods of its namespace that the rule selects (docs/guide/serving.md).
+// gangs and bound pods that the rule selects (docs/guide/serving.md).
 #pragma once
 
 #include <algorithm>
@@ -18,6 +18,11 @@ inline constexpr std::string_view kJobKey = "@job",  // Its value is "Kind/name"
     kGangKey = "@gang",                              // Its value is Origin::display().
     kClaimKey = "@claim";                            // Its value is Workload::claimed_domain.
 
+/// A rule with this key selects the gangs and pods that have the same rule. Its value names a
+/// claim.
+inline constexpr std::string_view kUsesKey = "@uses";
+inline constexpr std::string_view kAllNamespaces = "*";
+
 inline constexpr std::int64_t kWholeShare = 1'000'000'000;
 
 struct SiblingRule {
@@ -25,7 +30,11 @@ struct SiblingRule {
     kShare,     // This is Kueue's spreading annotation.
     kSkew,      // This is a topology spread constraint.
     kApart,     // The gang avoids the domains of its siblings.
-    kTogether,  // The gang joins them.
+    kTogether,  // The gang joins them, if it has any.
+    kBeside,    // The gang joins them, and waits until it has some.
+    kLocked,    // This is kApart by host. A node lock keeps it from the pods with the same term.
+    kAlone,     // The gang waits until it has no sibling.
+    kRepelled,  // The siblings are those that have this term as kApart or kLocked.
   };
 
   Kind kind = Kind::kShare;
@@ -38,8 +47,11 @@ struct SiblingRule {
   bool honors_affinity = true, honors_taints = false;
   /// With kTogether, a gang without siblings prefers a domain with room for so many GPUs.
   std::int64_t expected_gpus = 0;
-  std::vector<std::string> pod_sets = {};  // If it is empty, the rule binds all pod sets.
+  std::vector<std::string> pod_sets = {};    // If it is empty, the rule binds all pod sets.
+  std::vector<std::string> namespaces = {};  // It is sorted, or empty for the gang's own.
 
+  bool avoids() const { return kind == Kind::kApart || kind == Kind::kLocked; }
+  bool joins() const { return kind == Kind::kTogether || kind == Kind::kBeside; }
   bool binds(std::string_view pod_set) const {
     return pod_sets.empty() ||
            std::find(pod_sets.begin(), pod_sets.end(), pod_set) != pod_sets.end();

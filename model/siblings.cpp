@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "model/siblings.h"
 
+#include <ranges>
+#include <span>
+
 #include "model/nvlink_domains.h"
 #include "model/packed_labels.h"
 
@@ -10,15 +13,7 @@ namespace {
 using topology::LabelOperator;
 using topology::LabelRequirement;
 using LabelValue = std::optional<std::string_view>;
-
-bool is_met_by(const LabelRequirement& requirement, LabelValue value) {
-  const bool is_listed =
-      value && std::any_of(requirement.values.begin(), requirement.values.end(),
-                           [&](const topology::AskedText& each) { return each.view() == *value; });
-  if (requirement.op == LabelOperator::kIn) return is_listed;
-  if (requirement.op == LabelOperator::kNotIn) return !is_listed;
-  return value.has_value() == (requirement.op == LabelOperator::kExists);
-}
+using RuleKind = SiblingRule::Kind;
 
 /// Kueue's annotation selects jobs, and the rules of Kubernetes select only pods.
 LabelValue written_label(const SiblingRule& rule, std::string_view of_pod, std::string_view of_job,
@@ -51,7 +46,61 @@ std::string share_text(std::int64_t share) {
   return "0." + digits.erase(digits.find_last_not_of('0') + 1);
 }
 
+bool lists_namespace(const SiblingRule& rule, std::string_view own, std::string_view other) {
+  return rule.namespaces.empty() ? own == other
+                                 : rule.namespaces[0] == kAllNamespaces ||
+                                       std::ranges::contains(rule.namespaces, other);
+}
+
+bool is_about_claim(const SiblingRule& rule) {
+  return !rule.selector.empty() && rule.selector[0].key.view() == kUsesKey;
+}
+
+/// Returns true if the rule selects by the terms that others have, and not by their labels.
+bool selects_holders(const SiblingRule& rule) {
+  return rule.kind == RuleKind::kRepelled || is_about_claim(rule);
+}
+
+/// `rules` are those of a gang or pod of that namespace.
+bool has_term(const std::vector<SiblingRule>& rules, const std::string& namespace_name,
+              std::string_view pod_set, const SiblingRule& term) {
+  const auto namespaces_of = [&](const SiblingRule& rule) {
+    return rule.namespaces.empty() ? std::span(&namespace_name, 1) : std::span(rule.namespaces);
+  };
+  return std::ranges::any_of(rules, [&](const SiblingRule& each) {
+    return (each.avoids() || is_about_claim(each)) && each.level == term.level &&
+           each.selector == term.selector && each.binds(pod_set) &&
+           std::ranges::equal(namespaces_of(each), namespaces_of(term));
+  });
+}
+
+std::int64_t pods_with_labels(const SiblingRule& rule, const Workload& workload,
+                              const solver::PodSet& pod_set, std::int64_t pods) {
+  const std::string_view own = labels_of(workload.labels, pod_set);
+  for (const LabelRequirement& each : rule.selector) {
+    const std::string_view key = each.key.view();
+    LabelValue value = written_label(rule, own, workload.labels.of_job.view(), key);
+    const std::string implied = value ? "" : implied_label(workload, pod_set, key);
+    if (!implied.empty()) value = implied;
+    if (!is_met_by(each, value)) return 0;
+    // The index is that of the first pod, and no other pod shares it.
+    const bool names_indexes =
+        pod_set.index && pod_set.index->label == key && each.op == LabelOperator::kIn;
+    if (names_indexes) pods = std::min<std::int64_t>(pods, std::ssize(each.values));
+  }
+  return pods;
+}
+
 }  // namespace
+
+bool is_met_by(const LabelRequirement& requirement, LabelValue value) {
+  const bool is_listed =
+      value && std::any_of(requirement.values.begin(), requirement.values.end(),
+                           [&](const topology::AskedText& each) { return each.view() == *value; });
+  if (requirement.op == LabelOperator::kIn) return is_listed;
+  if (requirement.op == LabelOperator::kNotIn) return !is_listed;
+  return value.has_value() == (requirement.op == LabelOperator::kExists);
+}
 
 bool is_job_name_label(std::string_view key) {
   constexpr std::string_view kKeys[] = {"job-name",
@@ -75,27 +124,56 @@ LabelRequirement label_is(std::string_view key, std::string_view value) {
 
 std::int64_t selected_pods(const SiblingRule& rule, const Workload& workload,
                            const solver::PodSet& pod_set, std::int64_t pods) {
-  const std::string_view own = labels_of(workload.labels, pod_set);
-  for (const LabelRequirement& each : rule.selector) {
-    const std::string_view key = each.key.view();
-    LabelValue value = written_label(rule, own, workload.labels.of_job.view(), key);
-    const std::string implied = value ? "" : implied_label(workload, pod_set, key);
-    if (!implied.empty()) value = implied;
-    if (!is_met_by(each, value)) return 0;
-    // The index is that of the first pod, and no other pod shares it.
-    const bool names_indexes =
-        pod_set.index && pod_set.index->label == key && each.op == LabelOperator::kIn;
-    if (names_indexes) pods = std::min<std::int64_t>(pods, std::ssize(each.values));
-  }
-  return pods;
+  const auto has_it = [&] {
+    return has_term(workload.sibling_rules, workload.namespace_name, pod_set.name, rule);
+  };
+  if (selects_holders(rule)) return has_it() ? pods : 0;
+  if (rule.kind == RuleKind::kLocked && has_it()) return 0;
+  return pods_with_labels(rule, workload, pod_set, pods);
 }
 
 bool selects(const SiblingRule& rule, const PodRecord& pod) {
-  if (pod.labels.empty() || pod.terminating) return false;
+  if (!pod.may_be_sibling() || pod.terminating) return false;
+  const auto has_it = [&] { return has_term(pod.rules, pod.namespace_name, "", rule); };
+  if (selects_holders(rule)) return has_it();
+  if (rule.kind == RuleKind::kLocked && has_it()) return false;
   return std::all_of(rule.selector.begin(), rule.selector.end(), [&](const LabelRequirement& each) {
     return is_met_by(each, written_label(rule, pod.labels.of_pods.view(), pod.labels.of_job.view(),
                                          each.key.view()));
   });
+}
+
+bool reaches(const SiblingRule& rule, std::string_view own_namespace, std::string_view other) {
+  return rule.kind == RuleKind::kRepelled || lists_namespace(rule, own_namespace, other);
+}
+
+SiblingRule reversed(const SiblingRule& term, const std::string& namespace_name) {
+  SiblingRule reverse{RuleKind::kRepelled, true, term.level, term.selector};
+  reverse.namespaces = term.namespaces.empty() ? std::vector{namespace_name} : term.namespaces;
+  return reverse;
+}
+
+std::vector<std::string> repelled_pod_sets(const SiblingRule& reverse, const Workload& workload) {
+  std::vector<std::string> names;
+  if (!lists_namespace(reverse, {}, workload.namespace_name)) return names;
+  for (const solver::PodSet& each : workload.gang.pod_sets) {
+    if (pods_with_labels(reverse, workload, each, 1) > 0 &&
+        selected_pods(reverse, workload, each, 1) == 0)
+      names.push_back(each.name);
+  }
+  return names;
+}
+
+std::vector<std::string> label_values(const Workload& workload) {
+  std::vector<std::string> values{workload.origin.name};
+  for (const solver::PodSet& each : workload.gang.pod_sets) {
+    if (each.index) values.push_back(std::to_string(each.index->offset));
+    for (const auto line : std::views::split(labels_of(workload.labels, each), '\n')) {
+      const std::string_view label(line);
+      if (!label.empty()) values.emplace_back(label.substr(label.find('=') + 1));
+    }
+  }
+  return values;
 }
 
 bool has_required_rule(const Workload& workload) {
@@ -105,6 +183,9 @@ bool has_required_rule(const Workload& workload) {
 
 std::string counting_key(const SiblingRule& rule) {
   std::string key = rule.level.str() + (rule.kind == SiblingRule::Kind::kShare ? "\n+" : "\n-");
+  if (rule.kind == RuleKind::kLocked) key += "locked";
+  if (rule.kind == RuleKind::kRepelled) key += "holders";
+  for (const std::string& name : rule.namespaces) key.append(" ").append(name);
   for (const LabelRequirement& each : rule.selector) {
     key.append("\n").append(each.key.view()).append(" ") +=
         std::to_string(static_cast<int>(each.op));
@@ -130,7 +211,9 @@ std::string rule_text(const SiblingRule& rule) {
     return "spreading over " + level + " with a share of " + share_text(rule.share);
   if (rule.kind == SiblingRule::Kind::kSkew)
     return "the spread constraint over " + level + " with maxSkew " + std::to_string(rule.max_skew);
-  if (rule.kind == SiblingRule::Kind::kApart) return "pod anti-affinity by " + level;
+  if (rule.avoids()) return "pod anti-affinity by " + level;
+  if (rule.kind == RuleKind::kRepelled) return "the anti-affinity of other pods by " + level;
+  if (is_about_claim(rule)) return rule.selector[0].values[0].str();
   const std::string_view key = rule.selector.empty() ? "" : rule.selector[0].key.view();
   if (key == kClaimKey) return "ComputeDomain " + rule.selector[0].values[0].str();
   return (key == kGangKey ? "the topologyConstraint of its set by " : "pod affinity by ") + level;

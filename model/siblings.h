@@ -9,6 +9,9 @@
 
 namespace tessera::core {
 
+/// `value` is that of the requirement's label, or nothing if the label is absent.
+bool is_met_by(const topology::LabelRequirement& requirement,
+               std::optional<std::string_view> value);
 /// Returns true for a label into which a controller puts the name of its job.
 bool is_job_name_label(std::string_view key);
 /// Returns the value of kJobKey.
@@ -19,6 +22,16 @@ topology::LabelRequirement label_is(std::string_view key, std::string_view value
 std::int64_t selected_pods(const SiblingRule& rule, const Workload& workload,
                            const solver::PodSet& pod_set, std::int64_t pods);
 bool selects(const SiblingRule& rule, const PodRecord& pod);
+
+/// Returns true if a gang of `own_namespace` can have siblings in `other` under this rule.
+bool reaches(const SiblingRule& rule, std::string_view own_namespace, std::string_view other);
+/// Returns the rule kRepelled for an anti-affinity of a pod in that namespace.
+SiblingRule reversed(const SiblingRule& term, const std::string& namespace_name);
+/// Returns the pod sets that such a rule keeps away. Those with the same term have their own rule.
+std::vector<std::string> repelled_pod_sets(const SiblingRule& reverse, const Workload& workload);
+/// Returns the values that the labels of the gang's pods have. Each selector that selects one of
+/// these pods with the operator `In` lists one of them.
+std::vector<std::string> label_values(const Workload& workload);
 
 bool has_required_rule(const Workload& workload);
 /// Returns a text that is equal for rules that count the same siblings in the same way.

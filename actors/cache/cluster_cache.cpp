@@ -498,7 +498,7 @@ ClusterCache::Followed ClusterCache::delete_node(Symbol name) {
 }
 
 void ClusterCache::note_sibling(const PodRecord& pod, int sign) {
-  if (pod.labels.empty()) return;
+  if (!pod.may_be_sibling()) return;
   siblings_.note(pod, sign);
   changes_.sibling_namespaces.insert(pod.namespace_name);
 }

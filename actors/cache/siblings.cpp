@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/cache/siblings.h"
 
+#include <set>
+
 #include "model/nvlink_domains.h"
 #include "model/siblings.h"
 
@@ -52,32 +54,84 @@ std::int64_t DomainCounts::at(Symbol domain) const {
 
 const DomainCounts& Siblings::counts(const std::string& namespace_name, const SiblingRule& rule) {
   constexpr std::size_t kMostRulesOfNamespace = 256;
-  std::map<std::string, Tally>& own = tallies_[namespace_name];
+  const std::string scope = rule.namespaces.empty() ? namespace_name : "";
+  std::map<std::string, Tally>& own = tallies_[scope];
   std::string key = counting_key(rule);
   if (const auto known = own.find(key); known != own.end()) return known->second.counts;
   if (own.size() >= kMostRulesOfNamespace) own.clear();
   Tally& tally = own.emplace(std::move(key), Tally{rule}).first->second;
   for (const auto& [id, gang] : gangs_) {
-    if (gang.workload->namespace_name == namespace_name)
+    if (reaches(rule, scope, gang.workload->namespace_name))
       tally.counts.add(rule, *gang.workload, *gang.admission, node_of_, 1);
   }
-  for (auto pod = pods_.lower_bound(PodName(namespace_name, ""));
-       pod != pods_.end() && (*pod)->namespace_name == namespace_name; ++pod)
-    count(**pod, 1, tally);
+  for (auto pod = pods_.lower_bound(PodName(scope, ""));
+       pod != pods_.end() && (scope.empty() || (*pod)->namespace_name == scope); ++pod) {
+    if (reaches(rule, scope, (*pod)->namespace_name)) count(**pod, 1, tally);
+  }
   return tally.counts;
 }
 
+std::vector<const SiblingRule*> Siblings::terms_about(const Workload& workload) {
+  if (!terms_) {
+    terms_.emplace();
+    for (const auto& [id, gang] : gangs_)
+      count_terms(gang.workload->sibling_rules, gang.workload->namespace_name, 1);
+    for (const PodPtr& pod : pods_) count_terms(pod->rules, pod->namespace_name, 1);
+  }
+  std::vector<const SiblingRule*> found;
+  if (terms_->empty()) return found;
+  std::set<std::string> values(std::from_range, label_values(workload));
+  values.emplace();
+  for (const std::string& value : values) {
+    const auto alike = terms_->find(value);
+    if (alike == terms_->end()) continue;
+    for (const auto& [key, term] : alike->second) found.push_back(&term.reverse);
+  }
+  return found;
+}
+
+void Siblings::count_terms(const std::vector<SiblingRule>& rules, const std::string& namespace_name,
+                           int sign) {
+  const auto asks_for_one_value = [](const topology::LabelRequirement& each) {
+    return each.op == topology::LabelOperator::kIn && each.values.size() == 1;
+  };
+  for (const SiblingRule& rule : rules) {
+    if (!terms_ || !rule.avoids()) continue;
+    const auto asking = std::ranges::find_if(rule.selector, asks_for_one_value);
+    const std::string value = asking == rule.selector.end() ? "" : asking->values[0].str();
+    std::map<std::string, Term>& alike = (*terms_)[value];
+    const Term term{reversed(rule, namespace_name)};
+    const auto own = alike.try_emplace(counting_key(term.reverse), term).first;
+    own->second.holders += sign;
+    if (own->second.holders <= 0) alike.erase(own);
+    if (alike.empty()) terms_->erase(value);
+  }
+}
+
+void Siblings::for_each_tally(const std::string& namespace_name,
+                              const std::function<void(Tally&)>& visit) {
+  for (const std::string& scope : std::set<std::string>{namespace_name, ""}) {
+    const auto own = tallies_.find(scope);
+    if (own == tallies_.end()) continue;
+    for (auto& [key, tally] : own->second) {
+      if (reaches(tally.rule, scope, namespace_name)) visit(tally);
+    }
+  }
+}
+
 void Siblings::note(const Admitted& gang, int sign) {
-  const auto own = tallies_.find(gang.workload->namespace_name);
-  if (own == tallies_.end()) return;
-  for (auto& [key, tally] : own->second)
-    tally.counts.add(tally.rule, *gang.workload, *gang.admission, node_of_, sign);
+  const Workload& workload = *gang.workload;
+  count_terms(workload.sibling_rules, workload.namespace_name, sign);
+  if (tallies_.empty()) return;
+  for_each_tally(workload.namespace_name, [&](Tally& tally) {
+    tally.counts.add(tally.rule, workload, *gang.admission, node_of_, sign);
+  });
 }
 
 void Siblings::note(const PodRecord& pod, int sign) {
-  const auto own = tallies_.find(pod.namespace_name);
-  if (own == tallies_.end()) return;
-  for (auto& [key, tally] : own->second) count(pod, sign, tally);
+  count_terms(pod.rules, pod.namespace_name, sign);
+  if (tallies_.empty()) return;
+  for_each_tally(pod.namespace_name, [&](Tally& tally) { count(pod, sign, tally); });
 }
 
 void Siblings::count(const PodRecord& pod, int sign, Tally& tally) {

@@ -43,6 +43,8 @@ class Siblings {
 
   /// The result is valid until the next call of any member.
   const DomainCounts& counts(const std::string& namespace_name, const SiblingRule& rule);
+  /// Returns the reversed() anti-affinities of all gangs and pods that may select the workload.
+  std::vector<const SiblingRule*> terms_about(const Workload& workload);
   void note(const Admitted& gang, int sign);
   void note(const PodRecord& pod, int sign);
   void forget() { tallies_.clear(); }
@@ -54,12 +56,24 @@ class Siblings {
     /// Under a rule of shares, the pods of one gang in one domain are one sibling.
     std::map<std::pair<std::string, std::uint32_t>, std::int64_t> pods_of_gang = {};
   };
+  struct Term {
+    SiblingRule reverse;
+    std::int64_t holders = 0;
+  };
+  /// The first key is a label value that the term asks for, or empty. The second is counting_key().
+  using Terms = std::unordered_map<std::string, std::map<std::string, Term>>;
+
   void count(const PodRecord& pod, int sign, Tally& tally);
+  void count_terms(const std::vector<SiblingRule>& rules, const std::string& namespace_name,
+                   int sign);
+  void for_each_tally(const std::string& namespace_name, const std::function<void(Tally&)>& visit);
 
   const Gangs& gangs_;
   const SortedPods& pods_;
   NodeOfHost node_of_;
-  std::unordered_map<std::string, std::map<std::string, Tally>> tallies_;  // by namespace and rule
+  /// They are by namespace and rule. The rules that name their namespaces have an empty one.
+  std::unordered_map<std::string, std::map<std::string, Tally>> tallies_;
+  std::optional<Terms> terms_;  // It exists from the first question on.
 };
 
 }  // namespace tessera::core

@@ -66,16 +66,21 @@ void Promises::end_eviction(GangId victim) {
 }
 
 void Promises::confirm_evicted_siblings(const Workload& gang) {
-  for (const SiblingRule& rule : gang.sibling_rules) {
-    std::erase_if(unconfirmed_, [&](const auto& each) {
-      const Workload& victim = *each.second.workload;
-      const auto is_selected = [&](const solver::PodSet& pods) {
-        return selected_pods(rule, victim, pods, 1) > 0;
-      };
-      return rule.is_required && victim.namespace_name == gang.namespace_name &&
-             std::any_of(victim.gang.pod_sets.begin(), victim.gang.pod_sets.end(), is_selected);
-    });
-  }
+  std::erase_if(unconfirmed_, [&](const auto& each) {
+    const Workload& victim = *each.second.workload;
+    const auto selects_victim = [&](const SiblingRule& rule) {
+      return rule.is_required && reaches(rule, gang.namespace_name, victim.namespace_name) &&
+             std::ranges::any_of(victim.gang.pod_sets, [&](const solver::PodSet& pods) {
+               return selected_pods(rule, victim, pods, 1) > 0;
+             });
+    };
+    const auto repels_gang = [&](const SiblingRule& rule) {
+      return rule.avoids() &&
+             !repelled_pod_sets(reversed(rule, victim.namespace_name), gang).empty();
+    };
+    return std::ranges::any_of(gang.sibling_rules, selects_victim) ||
+           std::ranges::any_of(victim.sibling_rules, repels_gang);
+  });
 }
 
 std::optional<std::pair<GangId, Gang>> Promises::cancel_needless_eviction() {

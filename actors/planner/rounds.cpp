@@ -13,7 +13,6 @@
 #include "actors/planner/policies/promised.h"
 #include "actors/planner/policies/use_order.h"
 #include "actors/queues/shape.h"
-#include "model/siblings.h"
 
 namespace tessera::core {
 namespace {
@@ -99,7 +98,7 @@ class Round {
   /// An earlier entry of the round may be a sibling.
   bool has_other_domains(const Entry& entry) const {
     const Workload& given = *(*windows_)[entry.window].items.front().workload;
-    return has_required_rule(given) &&
+    return is_confined(*context_, given) &&
            shape_of(*AsPlanned(given, *entry.queue, *context_), *entry.queue) !=
                shape_of(*entry.workload, *entry.queue);
   }
@@ -274,9 +273,12 @@ class Round {
     } else {
       refused.attempt = std::move(entry.nomination.attempt);
       const Workload& given = *(*windows_)[entry.window].items.front().workload;
-      if (has_required_rule(given))
+      if (is_confined(*context_, given)) {
+        const AllowedDomains allowed(*context_, given, *entry.queue);
+        outcome.hope.repelled_by = allowed.repelled_by();
         blame_siblings(*context_, *AsPlanned::without_siblings(given, *entry.queue, *context_),
-                       *entry.queue, AllowedDomains(*context_, given, *entry.queue), refused);
+                       *entry.queue, allowed, refused);
+      }
     }
     builder_.refuse(entry.window, 0, std::move(refused), std::move(outcome));
   }

@@ -341,6 +341,7 @@ class SequentialPlan {
                     hope_of(*item.workload, queue, attempt, *context_)};
     if (preempts || attempt.placed)
       refused.hope = {true, refused.hope.placements, hope_of_growth(*context_).flavors};
+    refused.hope.repelled_by = allowed.repelled_by();
     refused.hope.lacked_quota = attempt.placed || lacks_unused_quota(attempt);
     refused.hope.is_provisional = preempts && preemptor_.spares_for_now();
     refused.hope.displaces = preempts && may_displace(item, queue);
@@ -361,7 +362,7 @@ class SequentialPlan {
       builder_.promise(window, at, std::move(told));
       return true;
     }
-    standing.refused[item.shape] = refused;
+    if (refused.hope.repelled_by == 0) standing.refused[item.shape] = refused;
     builder_.refuse(window, at, std::move(told), refusal(refused));
     return false;
   }
@@ -397,8 +398,10 @@ class SequentialPlan {
     RefusedWorkload told;
     told.reason = Reason::kReserved;
     told.detail = reservation->holder.item.workload->origin.display();
-    builder_.refuse(window, at, std::move(told),
-                    standing_[window].held_back[{item.lane, item.shape}] = outcome);
+    outcome.hope.repelled_by = applicant.allowed.repelled_by();
+    if (outcome.hope.repelled_by == 0)
+      standing_[window].held_back[{item.lane, item.shape}] = outcome;
+    builder_.refuse(window, at, std::move(told), outcome);
     return true;
   }
 

@@ -87,7 +87,7 @@ class Wakeups {
   bool helps(const Sleeper& sleeper) {
     const Workload& workload = *sleeper.workload;
     const PlanQueue& queue = *context_.definitions->queues[sleeper.id.queue];
-    if (may_get_other_reason(workload) || may_get_other_domains(workload)) return true;
+    if (may_get_other_reason(workload) || may_get_other_domains(sleeper)) return true;
     if (changes_.quota && sleeper.hope.lacked_quota) return true;
     // Such a gang may become the holder of a reservation although it cannot start yet.
     const bool may_reserve = context_.options->profile.reserves() && !sleeper.hope.reserves;
@@ -125,10 +125,17 @@ class Wakeups {
     return false;
   }
 
-  bool may_get_other_domains(const Workload& workload) const {
-    return has_required_rule(workload) &&
-           (new_records_ > 0 || changes_.is_incomplete ||
-            changes_.sibling_namespaces.contains(workload.namespace_name));
+  bool may_get_other_domains(const Sleeper& sleeper) const {
+    const Workload& workload = *sleeper.workload;
+    const bool is_repelled = sleeper.hope.repelled_by != 0;
+    if (!is_repelled && !has_required_rule(workload)) return false;
+    const auto may_have_siblings = [&](const std::string& other) {
+      return is_repelled || std::ranges::any_of(workload.sibling_rules, [&](const auto& rule) {
+               return reaches(rule, workload.namespace_name, other);
+             });
+    };
+    return new_records_ > 0 || changes_.is_incomplete ||
+           std::ranges::any_of(changes_.sibling_namespaces, may_have_siblings);
   }
 
   bool has_new_record(const solver::FlavorView& view) const {

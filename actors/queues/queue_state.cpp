@@ -113,7 +113,7 @@ void QueueState::drop_head(Shape& shape) {
   if (!shape.active.empty()) heads_.erase(*shape.active.begin());
 }
 
-void QueueState::submit(const Waiting& waiting, std::int64_t now, bool alone) {
+void QueueState::submit(const Waiting& waiting, std::int64_t now, const std::string& mark) {
   const auto [at, added] = rows_.try_emplace(waiting.gang);
   if (!added) return;
   Row& row = at->second;
@@ -125,8 +125,7 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now, bool alone) {
   if (!strict()) row.due = waiting.due;
   row.sticky = waiting.is_holder && !strict();
   if (waiting.lane > 0) ++lanes_[waiting.lane];
-  const auto [shape, first] =
-      shapes_.try_emplace(alone ? "alone " + core::text(waiting.gang) : shape_text(waiting));
+  const auto [shape, first] = shapes_.try_emplace(shape_text(waiting).insert(0, mark));
   if (first) {
     shape->second.id = next_shape_++;
     shape->second.text = &shape->first;
@@ -181,9 +180,12 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
   if (at == rows_.end()) return;
   if ((outcome.turn == Turn::kAdmitted && !outcome.grows) || outcome.turn == Turn::kPromised)
     return remove(outcome.gang);
-  if (in_rounds() && !outcome.grows) return take_turn_in_round(at->second, outcome);
+  const bool is_shared = outcome.turn == Turn::kRefused || outcome.turn == Turn::kReserved;
+  Row& row = outcome.grows ? begin_to_grow(at->second)
+             : is_shared   ? join_equally_repelled(at->second, outcome.hope.repelled_by)
+                           : at->second;
+  if (in_rounds() && !outcome.grows) return take_turn_in_round(row, outcome);
   moved_ = moved_ || in_rounds();
-  Row& row = outcome.grows ? begin_to_grow(at->second) : at->second;
   if (outcome.turn == Turn::kAdmitted) return;  // it may grow again
   row.evaluated = outcome.evaluated;
   if (head_follows_use() && !row.grows) refused_head_ = outcome.gang;
@@ -232,6 +234,16 @@ QueueState::Row& QueueState::begin_to_grow(Row& row) {
   remove(waiting.gang);
   submit(waiting, INT64_MIN);
   return rows_.at(waiting.gang);
+}
+
+QueueState::Row& QueueState::join_equally_repelled(Row& row, std::uint64_t repelled_by) {
+  if (row.shape->repelled_by == repelled_by || row.shape->text->starts_with("alone ")) return row;
+  const Waiting waiting = row.waiting;
+  remove(waiting.gang);
+  submit(waiting, INT64_MAX, repelled_by == 0 ? "" : "repelled " + std::to_string(repelled_by));
+  Row& moved = rows_.at(waiting.gang);
+  moved.shape->repelled_by = repelled_by;
+  return moved;
 }
 
 /// Kueue's rules of requeueing.
@@ -366,7 +378,7 @@ std::int64_t QueueState::end_patience(std::int64_t now) {
   }
   for (const Waiting& waiting : ended) {
     remove(waiting.gang);
-    submit(waiting, now, true);
+    submit(waiting, now, "alone " + core::text(waiting.gang));
   }
   return next;
 }

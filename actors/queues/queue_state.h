@@ -82,17 +82,19 @@ class QueueState {
     bool grows = false;   // of one row that grows
     bool closed = false;  // refused: no row is offered
     GangId evaluated{};
+    std::uint64_t repelled_by = 0;  // Hope describes this.
     Hope hope;
   };
 
   bool strict() const { return queue_->strategy == QueueStrategy::kStrictFifo; }
   bool in_rounds() const { return order_ == config::Rounds::kKueue; }
   std::string shape_text(const Waiting& waiting) const;
-  /// With `alone`, it gets a shape of its own.
-  void submit(const Waiting& waiting, std::int64_t now, bool alone = false);
+  /// It shares its shape only with the gangs that have the same `mark`.
+  void submit(const Waiting& waiting, std::int64_t now, const std::string& mark = {});
   void remove(GangId gang);
   void take_turn(const TurnOutcome& outcome);
   Row& begin_to_grow(Row& row);
+  Row& join_equally_repelled(Row& row, std::uint64_t repelled_by);
   void take_turn_in_round(Row& row, const TurnOutcome& outcome);
   void hold_back(Row& row, const TurnOutcome& outcome);
   bool is_held_back(const Row& row) const { return row.held_back == held_back_; }

@@ -80,6 +80,9 @@ struct Hope {
   /// It was refused for quota, so free quota changes its reason even if it still cannot start.
   bool lacked_quota = false;
   bool displaces = false;  // It may evict more gangs than the policy of its queue allows.
+  /// This is a hash of the anti-affinities of others that select the gang, or 0. A shape leaves out
+  /// labels, so the refusal holds only for gangs that the same terms select.
+  std::uint64_t repelled_by = 0;
 };
 
 struct SleeperId {

@@ -28,8 +28,8 @@ constexpr const char* kVerifyExamples =
     "  tessera verify -C dump/ -f jobs/ --answer answer       any answer in this form, also by "
     "hand\n"
     "  tessera verify -C dump/ --answer answer.json           Workloads with assignments to hosts\n"
-    "Checks capacity, node filters, minima, levels, slices, exclusive domains, spread and "
-    "balance.\n"
+    "Checks capacity, node filters, minima, levels, slices, exclusive domains, spread,\n"
+    "balance, volumes, and pod affinity and anti-affinity.\n"
     "Does not check quota or spares, nor whether a gang that the answer leaves out could be "
     "placed.\n"
     "Exit: 0 the answer is right, 12 it breaks a rule, 3 a line of it cannot be read\n";

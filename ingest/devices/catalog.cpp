@@ -13,6 +13,10 @@ namespace {
 DeviceUse use_without_class(const ClaimObject::Request& request, const config::ResourceRules& rules,
                             const std::vector<std::string>& classes,
                             std::vector<std::string>& ignored) {
+  if (request.constraint) {
+    ignored.emplace_back("device constraints");
+    return {};
+  }
   if (request.takes_all) {
     ignored.emplace_back("allocationMode All");
     return {};
@@ -29,7 +33,25 @@ DeviceUse use_without_class(const ClaimObject::Request& request, const config::R
   return {amounts, amounts, {request.device_class}};
 }
 
-/// Lets the filter pass only nodes that also match one of the terms.
+/// Rounds down. The fraction_resource() of a set keeps the sum of the parts exact.
+DeviceUse part_of(DeviceUse use, std::int64_t pods) {
+  for (topology::Amounts* amounts : {&use.room, &use.quota}) {
+    for (const auto& [resource, amount] : topology::Amounts(*amounts))
+      amount < pods ? amounts->erase(resource) : amounts->set(resource, amount / pods);
+  }
+  return use;
+}
+
+}  // namespace
+
+topology::Amounts one_of(const DeviceCatalog::Set& set) {
+  topology::Amounts amounts{{set.resource, 1}};
+  if (set.most > 0) amounts.set(topology::whole_set_resource(set.resource), 1);
+  if (set.has_fractions)
+    amounts.set(topology::fraction_resource(set.resource), topology::kPartsOfDevice);
+  return amounts;
+}
+
 void require_one_of(const NodeTerms& terms, topology::NodeFilter& filter) {
   if (!filter.required) return void(filter.required = terms);
   const auto matches_no_node = [](const topology::NodeSelectorTerm& term) {
@@ -50,8 +72,6 @@ void require_one_of(const NodeTerms& terms, topology::NodeFilter& filter) {
   }
 }
 
-}  // namespace
-
 void DeviceUse::add(const DeviceUse& other) {
   room.add(other.room);
   quota.add(other.quota);
@@ -61,23 +81,22 @@ void DeviceUse::add(const DeviceUse& other) {
 
 DeviceUse DeviceCatalog::use_of(const ClaimObject::Request& request,
                                 const config::ResourceRules& rules,
-                                std::vector<std::string>& ignored) const {
+                                std::vector<std::string>& ignored, std::int64_t pods) const {
   if (!sets.contains({request.device_class, 0}))
-    return use_without_class(request, rules, classes, ignored);
+    return part_of(use_without_class(request, rules, classes, ignored), pods);
   const bool has_own_set = sets.contains(request.set());
   const Set& of_class = sets.at({request.device_class, 0});
   const Set& own = has_own_set ? sets.at(request.set()) : of_class;
-  if (!has_own_set && of_class.stands_for_subsets)
-    ignored.emplace_back("CEL selectors beyond the limit on different selectors");
-  if (!of_class.is_exact) {
-    ignored.push_back("a CEL term outside Tessera's subset, of DeviceClass " +
-                      request.device_class);
-  } else if (!request.selector.is_exact() || !own.is_exact) {
-    ignored.emplace_back("a CEL term outside Tessera's subset");
+  if (!has_own_set && of_class.stands_for_subsets) ignored.emplace_back(kTooManySelectorsPhrase);
+  if (request.constraint && !has_own_set)
+    return use_without_class(request, rules, classes, ignored);
+  if (request.constraint) return part_of({one_of(own)}, pods);
+  if (own.doubt != Doubt::kNone) {
+    ignored.push_back(
+        (own.doubt == Doubt::kByDevice ? kUnevaluatedTermPhrase
+                                       : "a CEL term outside Tessera's subset") +
+        (of_class.doubt == Doubt::kNone ? "" : ", of DeviceClass " + request.device_class));
   }
-  if (of_class.shares_counters)
-    ignored.push_back("counters that DeviceClass " + request.device_class +
-                      " shares with another class, until the devices are allocated,");
   if (!own.failure.empty() || !of_class.failure.empty()) {
     ignored.push_back("a selector that fails (" +
                       (own.failure.empty() ? of_class.failure : own.failure) + ")");
@@ -87,16 +106,21 @@ DeviceUse DeviceCatalog::use_of(const ClaimObject::Request& request,
       quota_of_device(rules, request.device_class, own.has_only_gpus || of_class.has_only_gpus);
   topology::Amounts room = quota;
   if (!own.extended_resource.empty()) room.set(topology::Symbol(own.extended_resource), 1);
-  for (const Set* each : {&of_class, &own}) {
-    room.set(each->resource, 1);
-    if (each->most > 0) room.set(topology::whole_set_resource(each->resource), 1);
-  }
-  if (!request.takes_all) return {room.times(request.count), quota.times(request.count)};
+  for (const Set* each : {&of_class, &own}) room.raise_to(one_of(*each));
+  for (const auto& [resource, amount] : own.further) room.set(resource, amount);
+  if (!request.takes_all)
+    return part_of({room.times(request.count), quota.times(request.count)}, pods);
   // A set that may be too large must not be required to be unused.
-  const bool is_known = has_own_set && own.is_exact;
+  const bool is_known = has_own_set && own.doubt == Doubt::kNone;
   DeviceUse all{room.times(is_known ? own.least : 1), quota.times(own.most)};
   if (is_known) all.room.set(topology::whole_set_resource(own.resource), topology::kWholeSet);
-  return all;
+  return part_of(all, pods);
+}
+
+bool DeviceCatalog::is_on_one_node(const ClaimObject& claim) const {
+  return std::ranges::any_of(claim.requests, [&](const ClaimObject::Request& each) {
+    return sets.contains({each.device_class, 0});
+  });
 }
 
 DeviceUse DeviceCatalog::take_implicit(topology::Amounts& request,

@@ -7,8 +7,17 @@
 #include <tuple>
 
 #include "ingest/devices/records.h"
+#include "topology/nodes/device_sets.h"
 
 namespace tessera::ingest {
+
+/// Adds up the counters of one name, whichever set they belong to.
+inline topology::Amounts counter_amounts(std::string_view driver, const Counters& counters) {
+  topology::Amounts sums;
+  for (const auto& [name, amount] : counters)
+    sums.add({{topology::counter_resource(driver, name.substr(name.rfind('/') + 1)), amount}});
+  return sums;
+}
 
 class CounterRoom {
  public:

@@ -2,7 +2,9 @@
 // Device: one entry of a ResourceSlice, with the attributes and capacities that selectors read.
 #pragma once
 
+#include <algorithm>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,6 +45,18 @@ class DeviceFields {
     return Field{static_cast<Type>(packed_[at + key.size()]), rest.substr(0, rest.find('\0'))};
   }
 
+  /// Returns the name of each field, and its type and text.
+  std::vector<std::pair<std::string_view, std::string_view>> all() const {
+    std::vector<std::pair<std::string_view, std::string_view>> fields;
+    for (const auto part : std::views::split(packed_, '\0')) {
+      const std::string_view field(part);
+      const std::size_t end = field.find('\1');
+      if (end > 0 && end != std::string_view::npos)
+        fields.emplace_back(field.substr(1, end - 1), field.substr(end + 1));
+    }
+    return fields;
+  }
+
  private:
   static std::string key_of(Section section, std::string_view name) {
     return std::string{'\0', static_cast<char>(section)}.append(name) += '\1';
@@ -62,6 +76,18 @@ struct Device {
   bool is_ordinary = true;  // A part of a GPU, or the device of a ComputeDomain's daemon, is not.
   bool is_shared = false;   // Several claims can have it at once.
   Counters consumes = {};
+  /// Of a shared device, these are its capacities, and what a request uses unless it says
+  /// otherwise.
+  Counters capacities = {}, usual_shares = {};
+
+  Counters shares_for(const Counters& requested) const {
+    Counters shares = usual_shares;
+    for (auto& [capacity, amount] : shares) {
+      const auto own = std::ranges::find(requested, capacity, &Counters::value_type::first);
+      if (own != requested.end()) amount = own->second;
+    }
+    return shares;
+  }
 };
 
 }  // namespace tessera::ingest

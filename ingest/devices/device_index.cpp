@@ -2,6 +2,7 @@
 #include "ingest/devices/device_index.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "topology/nodes/device_sets.h"
@@ -11,9 +12,6 @@ namespace {
 
 using topology::Amounts;
 using topology::Symbol;
-
-/// Any number of claims can have a shareable device, so it counts as this many.
-constexpr std::int64_t kClaimsOfSharedDevice = 1024;
 
 std::string device_path(const std::string& driver, const std::string& pool,
                         const std::string& device) {
@@ -25,7 +23,7 @@ bool taints(const TaintRuleObject& rule, const SliceObject& slice, const Device&
     return wanted.empty() || wanted == name;
   };
   return matches(rule.pool, slice.pool) && matches(rule.driver, slice.driver) &&
-         matches(rule.device, device.name);
+         matches(rule.device, device.name) && rule.selector.may_match(slice.driver, device.fields);
 }
 
 bool is_same_device(const ClaimObject::Allocated& allocated, const SliceObject& slice,
@@ -34,12 +32,11 @@ bool is_same_device(const ClaimObject::Allocated& allocated, const SliceObject& 
          allocated.driver == slice.driver;
 }
 
-/// Returns null for a request that is not counted, such as one with alternatives.
-const ClaimObject::Request* request_of(const ClaimObject& claim,
-                                       const ClaimObject::Allocated& device) {
-  const auto found = std::find_if(claim.requests.begin(), claim.requests.end(),
-                                  [&](const auto& each) { return each.name == device.request; });
-  return found == claim.requests.end() ? nullptr : &*found;
+template <class Key>
+void add_count(const Key& key, int sign, std::map<Key, std::int64_t>& counts) {
+  const auto own = counts.try_emplace(key).first;
+  own->second += sign;
+  if (own->second == 0) counts.erase(own);
 }
 
 }  // namespace
@@ -108,7 +105,7 @@ void DeviceIndex::use_template(const Name& name) {
 
 void DeviceIndex::use_resource(Symbol resource) {
   const auto gives_it = [&](const ClaimObject::Request& each) {
-    const auto set = topology::device_set_resource(each.device_class, each.selector.hash());
+    const auto set = topology::device_set_resource(each.device_class, each.set().second);
     return resource == (each.takes_all ? topology::whole_set_resource(set) : set);
   };
   for (const Name& name : std::set<Name>(unused_templates_)) {
@@ -164,6 +161,7 @@ DeviceIndex::Changes DeviceIndex::settle() {
     count(node, 1);
     if (node.slices.empty()) nodes_.erase(name);
   }
+  if (overlaps_.settle()) changes_.nodes.insert_range(std::views::keys(nodes_));
   std::erase_if(slices_of_driver_, [](const auto& each) { return each.second == 0; });
   for (const std::string& node : changes_.nodes) changes_.claims.merge(claims_on(node));
   return std::exchange(changes_, {});
@@ -176,7 +174,7 @@ void DeviceIndex::follow_sets() {
   for (auto& [key, set] : wanted_.choose(classes_)) {
     const auto old = outdated.find(key);
     if (old != outdated.end() && old->second.device_class == set.device_class &&
-        old->second.demand == set.demand) {
+        old->second.demand == set.demand && old->second.has_fractions == set.has_fractions) {
       old->second.stands_for_subsets = set.stands_for_subsets;
       sets_.insert(outdated.extract(old));
     } else {
@@ -185,6 +183,10 @@ void DeviceIndex::follow_sets() {
   }
   if (added.empty() && outdated.empty()) return;
   for (const auto& each : holders_) changes_.claims.insert(each.second);
+  const auto is_constraint = [](const CountedSet& set) { return set.constraint != nullptr; };
+  if (std::ranges::any_of(std::views::values(sets_), is_constraint) ||
+      std::ranges::any_of(std::views::values(outdated), is_constraint))
+    changes_.nodes.insert_range(std::views::keys(nodes_));
   for (auto& [name, node] : nodes_) {
     count(node, -1);
     for (Entry& entry : node.entries) {
@@ -255,25 +257,6 @@ CounterRoom DeviceIndex::counter_room(const Node& node) const {
   return room;
 }
 
-/// Free devices of one set can exclude each other. They are taken in their order, which may find
-/// fewer than the best choice would.
-void DeviceIndex::limit_by_counters(const Node& node, Amounts& offered) const {
-  std::map<const CountedSet*, CounterRoom> rooms;
-  for (const Entry& entry : node.entries) {
-    if (!entry.is_offered || entry.device->consumes.empty() || holder_of(entry) != nullptr)
-      continue;
-    for (const CountedSet* set : entry.sets) {
-      const auto [at, is_new] = rooms.try_emplace(set);
-      if (is_new) at->second = counter_room(node);
-      if (at->second.fits(*entry.slice, *entry.device)) {
-        at->second.take(*entry.slice, *entry.device);
-      } else if (set->demand != DeviceSet::Demand::kNone) {
-        offered.add({{set->resource, -1}});
-      }
-    }
-  }
-}
-
 /// An adapter loses attributes while a pod has it, but stays in the sets that it was allocated
 /// from.
 void DeviceIndex::classify(Entry& entry, const Sets& sets) const {
@@ -284,7 +267,7 @@ void DeviceIndex::classify(Entry& entry, const Sets& sets) const {
   std::vector<const CountedSet*> own;
   for (std::size_t i = 0; holder != nullptr && i < holder->devices.size(); ++i) {
     if (is_same_device(holder->devices[i], *entry.slice, *entry.device))
-      own = sets_of(request_of(*holder, holder->devices[i]));
+      own = sets_of(holder->request_of(holder->devices[i]));
   }
   const bool may_have_changed = holder != nullptr && entry.slice->driver != kGpuDriver;
   const FieldTrust trust =
@@ -303,35 +286,64 @@ void DeviceIndex::classify(Entry& entry, const Sets& sets) const {
 void DeviceIndex::count(const Node& node, int sign) {
   std::unordered_map<CountedSet*, std::int64_t> sizes;
   for (const Entry& entry : node.entries) {
+    SetOverlaps::Sets requested;
     for (CountedSet* set : entry.sets) {
       ++sizes[set];
-      set->other_than_gpus += entry.is_gpu() ? 0 : sign;
-      set->uncountable += entry.slice->node.empty() ? sign : 0;
-      set->undecided += set->is_undecided(entry.slice->driver, *entry.device) ? sign : 0;
+      count_in_set(entry, *set, sign);
+      if (set->demand != DeviceSet::Demand::kNone) requested.insert(set->resource);
     }
-    for (CountedSet* set : entry.failing_sets) {
-      const std::string failure = set->failure(entry.slice->driver, *entry.device);
-      if ((set->failures[failure] += sign) == 0) set->failures.erase(failure);
-    }
+    if (!entry.slice->node.empty()) overlaps_.count(requested, sign);
+    for (CountedSet* set : entry.failing_sets)
+      add_count(set->failure(entry.slice->driver, *entry.device), sign, set->failures);
   }
-  for (const auto& [set, size] : sizes) {
-    set->nodes_by_size[size] += sign;
-    if (set->nodes_by_size[size] == 0) set->nodes_by_size.erase(size);
-  }
-  count_contested(node, sign);
+  for (const auto& [set, size] : sizes) add_count(size, sign, set->nodes_by_size);
 }
 
-void DeviceIndex::count_contested(const Node& node, int sign) {
-  std::map<std::string_view, std::int64_t> users;  // These are devices, by counter.
-  std::map<std::pair<CountedSet*, std::string_view>, std::int64_t> users_of_class;
-  for (const Entry& entry : node.entries) {
-    for (const auto& [counter, amount] : entry.device->consumes) {
-      users[counter] += entry.sets.empty() ? 0 : 1;
-      for (CountedSet* set : entry.sets) users_of_class[{set, counter}] += 1;
-    }
+void DeviceIndex::count_in_set(const Entry& entry, CountedSet& set, int sign) {
+  set.devices += sign;
+  set.other_than_gpus += entry.is_gpu() ? 0 : sign;
+  set.uncountable += entry.slice->node.empty() ? sign : 0;
+  add_count(set.doubt_about(entry.slice->driver, *entry.device), sign, set.doubts);
+  Amounts taken = counter_amounts(entry.slice->driver, entry.device->consumes);
+  taken.add(counter_amounts(entry.slice->driver, entry.device->shares_for(set.capacity)));
+  for (const auto& [counter, amount] : taken) {
+    add_count(amount, sign, set.takers[counter]);
+    if (set.takers[counter].empty()) set.takers.erase(counter);
   }
-  for (const auto& [key, own] : users_of_class) {
-    if (key.first->selector.empty() && own < users[key.second]) key.first->contested += sign * own;
+}
+
+DeviceCatalog::Doubt DeviceIndex::CountedSet::doubt() const {
+  using enum DeviceCatalog::Doubt;
+  return doubts.size() > 1 ? kByDevice : doubts.empty() || doubts.contains(0) ? kNone : kSameForAll;
+}
+
+Amounts DeviceIndex::CountedSet::least_counters() const {
+  Amounts least;
+  for (const auto& [counter, by_amount] : takers) {
+    const auto counts = std::views::values(by_amount);
+    if (std::ranges::fold_left(counts, 0, std::plus()) == devices && by_amount.begin()->first > 0)
+      least.set(counter, by_amount.begin()->first);
+  }
+  return least;
+}
+
+bool DeviceIndex::is_countable(const DeviceSetKey& key) const {
+  const auto set = sets_.find(key);
+  if (set == sets_.end() || set->second.demand == DeviceSet::Demand::kNone) return false;
+  const auto has_countable_set = [this](const auto& part) { return is_countable(part.set); };
+  return set->second.constraint
+             ? std::ranges::all_of(set->second.constraint->parts, has_countable_set)
+             : set->second.uncountable == 0;
+}
+
+void DeviceIndex::add_overlaps(DeviceCatalog& catalog) const {
+  std::unordered_map<Symbol, const DeviceCatalog::Set*> by_resource;
+  for (const auto& [key, set] : catalog.sets) by_resource[set.resource] = &set;
+  for (auto& [key, set] : catalog.sets) {
+    for (const Symbol each : overlaps_.supersets_of(set.resource)) {
+      if (by_resource.contains(each)) set.further.raise_to(one_of(*by_resource.at(each)));
+    }
+    for (const Symbol each : overlaps_.unions_of(set.resource)) set.further.set(each, 1);
   }
 }
 
@@ -344,17 +356,19 @@ DeviceCatalog DeviceIndex::catalog() const {
     const auto& sizes = set.nodes_by_size;
     const std::string_view mapped = rules_.resource_of(key.first);
     if (!sizes.empty() && !mapped.empty()) out.only_for_claims.emplace(mapped);
-    if (set.demand == DeviceSet::Demand::kNone || set.uncountable > 0) continue;
+    if (!is_countable(key)) continue;
     DeviceCatalog::Set& own =
         out.sets[key] = {set.resource, set.device_class->extended_resource,
-                         !sizes.empty() && set.other_than_gpus == 0, set.is_exact()};
-    own.shares_counters = set.contested > 0;
+                         !sizes.empty() && set.other_than_gpus == 0, set.doubt()};
+    own.further = set.least_counters();
+    own.has_fractions = set.has_fractions;
     own.stands_for_subsets = set.stands_for_subsets;
     if (!set.failures.empty()) own.failure = set.failures.begin()->first;
     if (set.demand != DeviceSet::Demand::kAll) continue;
     own.least = sizes.empty() ? 1 : sizes.begin()->first;
     own.most = sizes.empty() ? 1 : sizes.rbegin()->first;
   }
+  add_overlaps(out);
   for (const auto& each : classes_) out.only_for_claims.erase(each.second->extended_resource);
   return out;
 }
@@ -362,97 +376,6 @@ DeviceCatalog DeviceIndex::catalog() const {
 bool DeviceIndex::is_extended_resource(std::string_view resource) const {
   return std::any_of(classes_.begin(), classes_.end(),
                      [&](const auto& each) { return each.second->extended_resource == resource; });
-}
-
-void DeviceIndex::equip(topology::NodeRecord& node) const {
-  const auto found = nodes_.find(node.name.str());
-  if (found == nodes_.end()) return;
-  Amounts offered, possible, whole, blocked;
-  const CounterRoom room = counter_room(found->second);
-  for (const Entry& entry : found->second.entries) {
-    offered.add(resources_of(entry).times(entry.is_offered ? 1 : 0));
-    if (entry.is_offered && entry.device->is_ordinary)
-      node.labels.set(Symbol(driver_label(entry.slice->driver)), Symbol(kDeviceLabelValue));
-    const bool is_blocked = !entry.is_offered && holder_of(entry) == nullptr;
-    if (is_blocked) blocked.add(resources_of(entry));
-    if (is_blocked && !room.fits(*entry.slice, *entry.device))
-      node.labels.set(Symbol(topology::kCountersInUseLabel), Symbol(kDeviceLabelValue));
-    for (const CountedSet* set : entry.possible_sets) possible.add(resources_of(*set));
-    for (const CountedSet* set : entry.sets) {
-      if (set->demand == DeviceSet::Demand::kNone) continue;
-      whole.add({{topology::whole_set_resource(set->resource), entry.is_offered ? 0 : -1}});
-      if (entry.is_offered && entry.device->is_shared)
-        offered.add({{set->resource, kClaimsOfSharedDevice - 1}});
-    }
-  }
-  limit_by_counters(found->second, offered);
-  for (const auto& [resource, lacking] : whole)
-    offered.set(resource, topology::kWholeSet + lacking);
-  for (const auto& [resource, amount] : offered) {
-    const std::int64_t of_plugin = node.allocatable.get(resource);
-    // Without DeviceClasses, the larger number counts.
-    if (of_plugin == 0 || classes_.empty())
-      node.allocatable.set(resource, std::max(amount, of_plugin));
-    if (of_plugin == 0 && !topology::is_device_set(resource))
-      node.labels.set(Symbol(topology::no_plugin_label(resource.str())), Symbol(kDeviceLabelValue));
-  }
-  // A gang that needs these waits for the node to recover, and is not told that it never fits.
-  for (const auto& [resource, amount] : possible) {
-    if (node.allocatable.get(resource) == 0)
-      node.capacity.set(resource, topology::is_whole_set(resource) ? topology::kWholeSet : amount);
-  }
-  for (const auto& [resource, amount] : blocked) {
-    if (node.allocatable.get(resource) == offered.get(resource))
-      node.capacity.set(resource, offered.get(resource) + amount);
-  }
-}
-
-DeviceUse DeviceIndex::use_of(const ClaimObject& claim) const {
-  DeviceUse use;
-  for (const ClaimObject::Allocated& device : claim.devices) {
-    const Entry* entry = find_entry(device);
-    const ClaimObject::Request* request = request_of(claim, device);
-    // A kubelet that restarts removes its slices. NVIDIA's driver names a MIG device as such.
-    const bool is_gpu = entry != nullptr ? entry->is_gpu()
-                                         : device.driver == kGpuDriver &&
-                                               device.device.find("mig") == std::string::npos;
-    Amounts room = quota_of_device(rules_, request == nullptr ? "" : request->device_class, is_gpu);
-    use.quota.add(room);
-    if (entry != nullptr && (!entry->is_offered || entry->slice->node.empty())) continue;
-    if (entry != nullptr) room.raise_to(resources_of(*entry));
-    for (const CountedSet* set : sets_of(request)) room.raise_to(resources_of(*set));
-    use.room.add(room);
-  }
-  for (const ClaimObject::Request& request : claim.requests) {
-    if (!request.takes_all || !sets_.contains(request.set())) continue;
-    const CountedSet& set = sets_.at(request.set());
-    if (set.is_exact())
-      use.room.set(topology::whole_set_resource(set.resource), topology::kWholeSet);
-  }
-  if (claim.source != ClaimObject::Source::kContainers) return use;
-  DeviceUse of_sets;  // The containers request the other resources themselves.
-  for (const auto& [resource, amount] : use.room) {
-    if (topology::is_device_set(resource)) of_sets.room.set(resource, amount);
-  }
-  return of_sets;
-}
-
-/// Returns 1 of each resource that a device counts as because it is in this set.
-Amounts DeviceIndex::resources_of(const CountedSet& set) const {
-  Amounts all = quota_of_device(rules_, set.device_class->name, false);
-  if (!set.device_class->extended_resource.empty())
-    all.set(Symbol(set.device_class->extended_resource), 1);
-  if (set.demand != DeviceSet::Demand::kNone) all.set(set.resource, 1);
-  if (set.demand == DeviceSet::Demand::kAll) all.set(topology::whole_set_resource(set.resource), 1);
-  return all;
-}
-
-Amounts DeviceIndex::resources_of(const Entry& entry) const {
-  const std::string& driver = entry.slice->driver;
-  const bool stands_for_class = entry.device->is_ordinary && !classes_.contains(driver);
-  Amounts all = quota_of_device(rules_, stands_for_class ? driver : "", entry.is_gpu());
-  for (const CountedSet* set : entry.sets) all.raise_to(resources_of(*set));
-  return all;
 }
 
 /// The set of the request's class comes first.

@@ -6,10 +6,12 @@
 // are valid after settle(), and depend only on the objects that exist and the templates in use.
 #pragma once
 
+#include <functional>
 #include <unordered_map>
 
 #include "ingest/devices/catalog.h"
 #include "ingest/devices/counter_room.h"
+#include "ingest/devices/overlaps.h"
 #include "ingest/devices/wanted_sets.h"
 
 namespace tessera::ingest {
@@ -60,13 +62,15 @@ class DeviceIndex {
   struct CountedSet : DeviceSet {
     std::map<std::int64_t, std::int64_t> nodes_by_size = {};
     // These are numbers of devices.
-    std::int64_t other_than_gpus = 0, uncountable = 0, undecided = 0;
-    std::int64_t contested = 0;  // They share counters with a device outside their class.
-    std::map<std::string, std::int64_t> failures = {};  // Devices, by why a selector fails.
+    std::int64_t devices = 0, other_than_gpus = 0, uncountable = 0;
+    std::map<std::string, std::int64_t> failures = {};  // They are by why a selector fails.
+    std::map<std::uint64_t, std::int64_t> doubts = {};  // They are by doubt_about().
+    /// They are by counter_resource(), and by how much of it a request takes with the device.
+    std::map<topology::Symbol, std::map<std::int64_t, std::int64_t>, topology::ByText> takers = {};
 
-    bool is_exact() const {
-      return selector.is_exact() && device_class->selector.is_exact() && undecided == 0;
-    }
+    DeviceCatalog::Doubt doubt() const;
+    /// Returns what a request takes of the counters with any device.
+    topology::Amounts least_counters() const;
   };
   using Sets = std::vector<CountedSet*>;
   /// A device of the newest generation of its pool.
@@ -97,8 +101,16 @@ class DeviceIndex {
   CounterRoom counter_room(const Node& node) const;
   void limit_by_counters(const Node& node, topology::Amounts& offered) const;
   void classify(Entry& entry, const Sets& sets) const;
-  static void count(const Node& node, int sign);
-  static void count_contested(const Node& node, int sign);
+  void count(const Node& node, int sign);
+  static void count_in_set(const Entry& entry, CountedSet& set, int sign);
+  bool is_countable(const DeviceSetKey& key) const;
+  void add_overlaps(DeviceCatalog& catalog) const;
+
+  topology::Amounts counters_of(const Node& node) const;
+  /// Only the devices of the claims for which `is_taken` holds count as allocated.
+  std::int64_t claims_served(const Node& node, const DeviceConstraint& constraint,
+                             const std::function<bool(const ClaimObject&)>& is_taken) const;
+  void add_constraints_broken(const ClaimObject& claim, DeviceUse& use) const;
   std::vector<std::string> nodes_of_pool(const std::string& pool,
                                          std::size_t most = SIZE_MAX) const;
   const Entry* find_entry(const ClaimObject::Allocated& device) const;
@@ -106,6 +118,7 @@ class DeviceIndex {
   std::vector<const CountedSet*> sets_of(const ClaimObject::Request* request) const;
   topology::Amounts resources_of(const CountedSet& set) const;
   topology::Amounts resources_of(const Entry& entry) const;
+  topology::Amounts unions_of(const Entry& entry) const;
 
   config::ResourceRules rules_;
   DeviceClasses classes_;
@@ -113,6 +126,7 @@ class DeviceIndex {
   std::map<Name, ClaimObject> claims_, templates_;
   std::set<Name> unused_templates_;
   WantedSets wanted_;
+  SetOverlaps overlaps_;
   std::map<DeviceSetKey, CountedSet> sets_;
   std::unordered_map<std::string, Node> nodes_;
   // The texts of these two are those of the slices in `nodes_`.

@@ -2,6 +2,7 @@
 // The objects of Dynamic Resource Allocation, as ingest/objects/device_objects.h reads them.
 #pragma once
 
+#include <algorithm>
 #include <tuple>
 
 #include "ingest/devices/selector.h"
@@ -27,21 +28,39 @@ using NodeTerms = std::vector<topology::NodeSelectorTerm>;
 /// This is the name of a class, and DeviceSelector::hash() of a request's selectors.
 using DeviceSetKey = std::pair<std::string, std::uint64_t>;
 
+/// The constraints of a claim that concern the same requests.
+struct DeviceConstraint {
+  struct Part {
+    DeviceSetKey set;
+    std::int64_t count = 0;  // It is 0 for all devices of the set.
+  };
+
+  std::vector<Part> parts;
+  std::vector<std::string> matching = {}, distinct = {};  // These are names of attributes.
+  std::uint64_t hash = 0;                                 // It is never 0.
+};
+
 /// A ResourceClaim or a ResourceClaimTemplate, or the template that a ComputeDomain stands for.
 struct ClaimObject {
   enum class Kind : std::uint8_t { kClaim, kComputeDomain, kTemplate };
   /// Kubernetes makes a claim for one pod from a template, or from the requests of its containers.
   enum class Source : std::uint8_t { kUser, kTemplate, kContainers };
   struct Request {
-    std::string name, device_class;
+    std::string name = {}, device_class = {};
     std::int64_t count = 0;
     bool takes_all = false;
     DeviceSelector selector = {};
+    Counters capacity = {};
+    /// With this, it asks for no device, but for one way to meet a constraint on other requests.
+    std::shared_ptr<const DeviceConstraint> constraint = {};
 
-    DeviceSetKey set() const { return {device_class, selector.hash()}; }
+    DeviceSetKey set() const {
+      return {device_class, constraint ? constraint->hash : selector.hash()};
+    }
   };
   struct Allocated {
     std::string request, driver, pool, device;
+    Counters shares = {};  // It uses these parts of a shared device.
   };
 
   Kind kind = Kind::kClaim;
@@ -61,6 +80,11 @@ struct ClaimObject {
   /// Returns true if no pod frees its devices by ending.
   bool is_held_without_pod() const {
     return first_pod.empty() && (source == Source::kUser || is_of_group);
+  }
+  /// Returns null for a request that is not counted, such as one with alternatives.
+  const Request* request_of(const Allocated& device) const {
+    const auto found = std::ranges::find(requests, device.request, &Request::name);
+    return found == requests.end() || found->constraint ? nullptr : &*found;
   }
   auto key() const { return std::tie(namespace_name, name, kind, compute_domain); }
 };
@@ -82,6 +106,7 @@ struct SliceObject {
 /// A DeviceTaintRule that keeps new claims away. An empty field matches everything.
 struct TaintRuleObject {
   std::string driver, pool, device;
+  DeviceSelector selector = {};
 };
 
 }  // namespace tessera::ingest

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <compare>
+#include <functional>
 
 #include "ingest/devices/selector_syntax.h"
 #include "ingest/devices/semantic_version.h"
@@ -131,9 +132,19 @@ struct Evaluator {
   std::string_view driver;
   const DeviceFields& fields;
   FieldTrust trust;
+  std::vector<std::pair<std::string_view, Datum>> variables = {};  // The innermost is the last.
+  std::size_t steps = 0;
 
-  Datum evaluate(const Term& term) const {
+  Datum evaluate(const Term& term) {
+    if (++steps > kMostSteps) return {};
     switch (term.op) {
+      case Op::kVariable:
+        return value_of(term.text);
+      case Op::kBind:
+        return body_with(term, evaluate(term.operands[0]));
+      case Op::kExists:
+      case Op::kAll:
+        return quantify(term);
       case Op::kUnknown:
       case Op::kList:
       case Op::kOptional:
@@ -152,7 +163,8 @@ struct Evaluator {
         return {Type::kDomains, 0, {}, DeviceFields::Section::kCapacity};
       case Op::kAnd:
       case Op::kOr:
-        return combine(term, term.op == Op::kOr);
+        return combine(term.operands, term.op == Op::kOr,
+                       [this](const Term& each) { return evaluate(each); });
       case Op::kMatches:
         return match(evaluate(term.operands[0]), *term.pattern);
       case Op::kOrValue:
@@ -166,7 +178,26 @@ struct Evaluator {
     return apply(term.op, first, term.operands.size() > 1 ? evaluate(term.operands[1]) : first);
   }
 
-  Datum value_or_default(const Term& term) const {
+  Datum value_of(std::string_view name) const {
+    const auto found =
+        std::ranges::find_last(variables, name, [](const auto& each) { return each.first; });
+    return found.empty() ? Datum() : found.front().second;
+  }
+
+  Datum body_with(const Term& macro, Datum value) {
+    variables.emplace_back(macro.text, std::move(value));
+    Datum result = evaluate(macro.operands[1]);
+    variables.pop_back();
+    return result;
+  }
+
+  Datum quantify(const Term& macro) {
+    if (macro.operands[0].op != Op::kList) return {};
+    return combine(macro.operands[0].operands, macro.op == Op::kExists,
+                   [&](const Term& each) { return body_with(macro, evaluate(each)); });
+  }
+
+  Datum value_or_default(const Term& term) {
     const Datum map = evaluate(term.operands[0]), key = evaluate(term.operands[1]);
     Datum is_there = apply(Op::kHas, map, key);
     if (is_there.type != Type::kBool) return is_there;
@@ -174,10 +205,11 @@ struct Evaluator {
   }
 
   /// As in CEL, one decisive operand outweighs the errors of the others.
-  Datum combine(const Term& term, bool decisive) const {
+  static Datum combine(const std::vector<Term>& operands, bool decisive,
+                       const std::function<Datum(const Term&)>& value_of_operand) {
     Datum result = truth_of(!decisive);
-    for (const Term& each : term.operands) {
-      Datum own = evaluate(each);
+    for (const Term& each : operands) {
+      Datum own = value_of_operand(each);
       if (own.is(decisive)) return own;
       if (own.type == Type::kUnknown || (own.type == Type::kError && result.type == Type::kBool)) {
         result = std::move(own);
@@ -190,7 +222,7 @@ struct Evaluator {
 
   static bool is_literal(const Term& term) { return term.operands.empty(); }
 
-  Datum is_among(const Datum& wanted, const Term& list) const {
+  Datum is_among(const Datum& wanted, const Term& list) {
     if (wanted.type == Type::kUnknown || wanted.type == Type::kError) return wanted;
     bool found = false;
     for (const Term& each : list.operands) {
@@ -250,14 +282,15 @@ struct Evaluator {
   }
 };
 
-/// A list can only follow `in`, and the map of domains can only be indexed.
-bool is_in_subset(const Term& term, Op parent) {
+/// Returns false if the value of the term may be unknown although all fields have known types. A
+/// list can only follow `in`, and the map of domains can only be indexed.
+bool is_plain(const Term& term, Op parent) {
   const bool is_map = term.op == Op::kAttributes || term.op == Op::kCapacity;
-  if (term.op == Op::kUnknown || term.op == Op::kOptional ||
+  if (term.op == Op::kUnknown || term.op == Op::kOptional || term.op == Op::kVariable ||
       (term.op == Op::kList && parent != Op::kIn) || (is_map && parent != Op::kIndex))
     return false;
   return std::all_of(term.operands.begin(), term.operands.end(),
-                     [&](const Term& each) { return is_in_subset(each, term.op); });
+                     [&](const Term& each) { return is_plain(each, term.op); });
 }
 
 }  // namespace
@@ -273,7 +306,9 @@ DeviceSelector::DeviceSelector(const std::vector<std::string>& expressions) {
     text.append(each) += '\0';
   }
   hash_ = std::max<std::uint64_t>(1, stable_hash(text));
-  is_exact_ = cel::is_in_subset(all, all.op);
+  words_ =
+      std::make_shared<std::set<std::string, std::less<>>>(std::from_range, cel::words_of(text));
+  is_plain_ = cel::is_plain(all, all.op);
   root_ = std::make_shared<cel::Term>(std::move(all));
 }
 
@@ -285,9 +320,21 @@ bool DeviceSelector::may_match(std::string_view driver, const DeviceFields& fiel
 }
 
 bool DeviceSelector::is_undecided(std::string_view driver, const DeviceFields& fields) const {
-  return root_ && fields.has_other_type() &&
+  return root_ && (!is_plain_ || fields.has_other_type()) &&
          cel::Evaluator{driver, fields, FieldTrust::kComplete}.evaluate(*root_).type ==
              cel::Type::kUnknown;
+}
+
+/// A selector that names none of the fields may go through all of them.
+std::uint64_t DeviceSelector::hash_of_inputs(std::string_view driver,
+                                             const DeviceFields& fields) const {
+  std::uint64_t named = 0, all = 0;
+  for (const auto& [name, text] : fields.all()) {
+    const std::uint64_t own = stable_hash(std::string(name).append("=").append(text));
+    all += own;
+    if (words_->contains(name.substr(name.find('/') + 1))) named += own;
+  }
+  return stable_hash(driver) + (named == 0 ? all : named);
 }
 
 std::string DeviceSelector::failure(std::string_view driver, const DeviceFields& fields) const {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "ingest/devices/device.h"
@@ -26,10 +27,11 @@ class DeviceSelector {
   bool empty() const { return !root_; }
   /// It is equal for equal expressions in every release, and 0 if there are none.
   std::uint64_t hash() const { return hash_; }
-  /// Returns false if a term is outside the subset or its limits.
-  bool is_exact() const { return is_exact_; }
-  /// Returns true if the result depends on a field that cannot be evaluated, such as a list.
+  /// Returns true if the result depends on a term outside the subset or its limits, or on a field
+  /// that cannot be evaluated, such as a list.
   bool is_undecided(std::string_view driver, const DeviceFields& fields) const;
+  /// It is equal for devices that do not differ in anything that the expressions may read.
+  std::uint64_t hash_of_inputs(std::string_view driver, const DeviceFields& fields) const;
   /// Returns true unless the result is certain to be false or an error.
   bool may_match(std::string_view driver, const DeviceFields& fields,
                  FieldTrust trust = FieldTrust::kComplete) const;
@@ -39,7 +41,8 @@ class DeviceSelector {
  private:
   std::shared_ptr<const cel::Term> root_;
   std::uint64_t hash_ = 0;
-  bool is_exact_ = true;
+  std::shared_ptr<const std::set<std::string, std::less<>>> words_;
+  bool is_plain_ = true;
 };
 
 }  // namespace tessera::ingest

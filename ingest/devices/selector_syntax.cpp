@@ -36,6 +36,7 @@ constexpr auto kGetters = std::to_array<NamedOp>({{"lowerAscii", Op::kLowerAscii
                                                   {"patch", Op::kPatch}});
 constexpr auto kFunctions = std::to_array<NamedOp>(
     {{"quantity", Op::kQuantity}, {"semver", Op::kSemver}, {"isSemver", Op::kIsSemver}});
+constexpr auto kQuantifiers = std::to_array<NamedOp>({{"exists", Op::kExists}, {"all", Op::kAll}});
 constexpr auto kDeviceFields = std::to_array<NamedOp>(
     {{"driver", Op::kDriver}, {"attributes", Op::kAttributes}, {"capacity", Op::kCapacity}});
 
@@ -47,6 +48,11 @@ Op op_named(std::span<const NamedOp> table, std::string_view name) {
 
 bool is_of_word(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
 bool is_quote(char c) { return c == '"' || c == '\''; }
+
+bool is_name(std::string_view token) {
+  return std::ranges::all_of(token, is_of_word) &&
+         std::isdigit(static_cast<unsigned char>(token[0])) == 0;
+}
 
 bool is_raw_string(std::string_view text) {
   return text.size() > 1 && (text[0] == 'r' || text[0] == 'R') && is_quote(text[1]);
@@ -121,6 +127,7 @@ Term literal_of(std::string_view token) {
   if (const auto number = topology::parse_integer(token)) return {Op::kInt, {}, {}, *number};
   if (is_raw_string(token))
     return {Op::kString, {}, std::string(token.substr(2, token.size() - 3))};
+  if (is_name(token)) return {Op::kVariable, {}, std::string(token)};
   if (!is_quote(token[0])) return {};
   Term term{Op::kString};
   for (std::size_t i = 1; i + 1 < token.size(); ++i) {
@@ -174,13 +181,26 @@ Term method_of(Term object, std::string_view name, std::optional<Term> argument)
   return term_of(op_named(kMethods, name), std::move(object), std::move(argument));
 }
 
+/// Reads `cel.bind(name, value, body)`, `list.exists(name, body)` and `list.all(name, body)`.
+Term parse_macro(Tokens head, const std::vector<Tokens>& arguments, std::size_t depth) {
+  if (head.size() < 3 || head[head.size() - 2] != "." || arguments[0].size() != 1) return {};
+  const bool binds = head.size() == 3 && head[0] == "cel" && head[2] == "bind";
+  if (arguments.size() != (binds ? 3 : 2)) return {};
+  Term term = term_of(binds ? Op::kBind : op_named(kQuantifiers, head.back()),
+                      binds ? parse_expression(arguments[1], depth + 1)
+                            : parse_member(head.first(head.size() - 2), depth),
+                      parse_expression(arguments.back(), depth + 1));
+  term.text = arguments[0][0];
+  return term;
+}
+
 /// `head` stands before the parentheses.
 Term parse_call(Tokens head, Tokens inside, std::size_t depth) {
   const std::vector<Tokens> arguments = split_at(inside, ",");
   if (arguments.size() == 2 && head.size() == 1 && head[0] == "matches")
     return match_of(parse_expression(arguments[0], depth + 1),
                     parse_expression(arguments[1], depth + 1));
-  if (arguments.size() > 1) return {};
+  if (arguments.size() > 1) return parse_macro(head, arguments, depth);
   Term argument = parse_expression(inside, depth + 1);
   if (head.empty()) return argument;
   if (head.size() == 1 && head[0] == "has" && argument.op == Op::kIndex)
@@ -241,6 +261,16 @@ Term parse_expression(Tokens tokens, std::size_t depth) {
 }
 
 }  // namespace
+
+std::vector<std::string> words_of(std::string_view expression) {
+  std::vector<std::string> words;
+  while (!expression.empty()) {
+    const auto end = std::ranges::find_if_not(expression, is_of_word);
+    if (end != expression.begin()) words.emplace_back(expression.begin(), end);
+    expression = {end == expression.end() ? end : end + 1, expression.end()};
+  }
+  return words;
+}
 
 Term parse(std::string_view expression, std::size_t& budget) {
   if (expression.size() > kMostBytes) return {};

@@ -7,7 +7,7 @@
 #include <map>
 
 #include "ingest/devices/records.h"
-#include "topology/text/symbol.h"
+#include "topology/nodes/device_sets.h"
 
 namespace tessera::ingest {
 
@@ -21,17 +21,33 @@ struct DeviceSet {
   Demand demand = Demand::kNone;
   topology::Symbol resource = {};
   bool stands_for_subsets = false;  // Requests of this class have selectors beyond the limits.
+  bool has_fractions = false;       // Several pods could share a ResourceClaim of this set.
+  Counters capacity = {};           // ClaimObject::Request describes these two.
+  std::shared_ptr<const DeviceConstraint> constraint = {};
 
+  /// Returns what one device counts as.
+  topology::Amounts counting() const {
+    topology::Amounts amounts{{resource, 1}};
+    if (has_fractions) amounts.set(topology::fraction_resource(resource), topology::kPartsOfDevice);
+    return amounts;
+  }
   bool may_match(std::string_view driver, const Device& device, FieldTrust trust) const {
-    return device_class->selector.may_match(driver, device.fields, trust) &&
+    return !constraint && device_class->selector.may_match(driver, device.fields, trust) &&
            selector.may_match(driver, device.fields, trust);
   }
-  bool is_undecided(std::string_view driver, const Device& device) const {
-    return device_class->selector.is_undecided(driver, device.fields) ||
-           selector.is_undecided(driver, device.fields);
+  /// Returns 0 if the device is certain to match. Otherwise, the result is equal for devices that
+  /// either all match or all do not.
+  std::uint64_t doubt_about(std::string_view driver, const Device& device) const {
+    std::uint64_t hash = 0;
+    for (const DeviceSelector* each : {&device_class->selector, &selector}) {
+      if (each->is_undecided(driver, device.fields))
+        hash += each->hash_of_inputs(driver, device.fields);
+    }
+    return hash;
   }
   /// Says why a selector fails on a device. The request sees only the devices of its class.
   std::string failure(std::string_view driver, const Device& device) const {
+    if (constraint) return {};
     if (selector.empty()) return device_class->selector.failure(driver, device.fields);
     return device_class->selector.may_match(driver, device.fields)
                ? selector.failure(driver, device.fields)
@@ -53,8 +69,9 @@ class WantedSets {
 
  private:
   struct Wanted {
-    DeviceSelector selector;
+    ClaimObject::Request sample;
     std::int64_t requests = 0;
+    std::int64_t named_claims = 0;
     std::int64_t uses = 0, uses_of_all = 0;  // These leave out the templates that nothing uses.
   };
 

@@ -22,6 +22,10 @@ const KindTable kTables[] = {
         status{conditions[lastTransitionTime message reason status type] phase})"},
     {"", "LimitRange",
      "@object spec{limits[default defaultRequest max maxLimitRequestRatio min type]} status"},
+    {"", "PersistentVolumeClaim", "@object spec status"},
+    {"", "PersistentVolume", "@object spec status"},
+    {"storage.k8s.io", "StorageClass", R"(@object allowVolumeExpansion allowedTopologies
+        mountOptions parameters provisioner reclaimPolicy status volumeBindingMode)"},
     {"node.k8s.io", "RuntimeClass", R"(@object handler overhead{podFixed}
         scheduling{nodeSelector=labels tolerations[@toleration]} status)"},
     {"resource.nvidia.com", "ComputeDomain", R"(@object
@@ -33,7 +37,7 @@ const KindTable kTables[] = {
             +devices{
               -config
               +results[
-                +adminAccess +bindingConditions -bindingFailureConditions -consumedCapacity +device
+                +adminAccess +bindingConditions -bindingFailureConditions +consumedCapacity +device
                 +driver +pool +request -shareID -skipNodeOperations -tolerations]}}
           -devices *reservedFor})"},
     {"resource.k8s.io", "ResourceClaimTemplate",
@@ -141,12 +145,12 @@ FieldTree::Groups all_groups() {
       {"deviceClaim", R"(
           *devices{
             -config[opaque{driver parameters} requests]
-            !constraints[distinctAttribute matchAttribute requests]
+            constraints[distinctAttribute matchAttribute requests]
             requests[
               adminAccess exactly{adminAccess @deviceRequest} !firstAvailable[name @deviceRequest]
               name @deviceRequest]})"},
       {"deviceRequest", R"(
-          allocationMode !capacity{requests} count deviceClassName selectors[cel{expression}]
+          allocationMode capacity{requests} count deviceClassName selectors[cel{expression}]
           !tolerations[@toleration])"},
       {"kaiLevels", "preferredTopologyLevel requiredTopologyLevel topology"},
       {"kaiQuota", "limit overQuotaWeight quota"},

@@ -46,6 +46,13 @@ std::optional<LabelRequirement> read_expression(FieldReader& context, const Obje
 
 }  // namespace
 
+std::optional<LabelOperator> selector_operator(std::string_view name) {
+  for (const auto& [word, op] : kSelectorOperators) {
+    if (word == name) return op;
+  }
+  return std::nullopt;
+}
+
 std::string unknown_word(std::string_view word, const std::vector<std::string>& right) {
   std::string message = in_quotes(word) + " is unknown (right:";
   for (std::size_t i = 0; i < right.size(); ++i) message += (i == 0 ? " " : ", ") + right[i];

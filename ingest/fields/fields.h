@@ -55,6 +55,8 @@ std::optional<std::string> read_renamed(FieldReader& context, const ObjectHeader
 std::string read_required(FieldReader& context, const ObjectHeader& header, reader::Value in,
                           std::string_view key, const std::string& path);
 
+/// Returns nothing unless the name is that of an operator of a metav1.LabelSelector.
+std::optional<topology::LabelOperator> selector_operator(std::string_view name);
 /// metav1.LabelSelector under `key`; nothing if absent.
 std::optional<topology::LabelSelector> read_label_selector(FieldReader& context,
                                                            const ObjectHeader& header,

@@ -14,6 +14,7 @@
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/gang_labels.h"
 #include "ingest/objects/job_parts.h"
+#include "ingest/objects/not_honoured.h"
 #include "model/packed_labels.h"
 
 namespace tessera::ingest {
@@ -57,7 +58,7 @@ void take_sibling_rules(const ReadContext& context, const GangDraft& gang,
         own == nullptr ? std::nullopt : own->find_level(rule.level.view());
     if (level) rule.level = own->levels[static_cast<std::size_t>(*level)].label;
     if (own != nullptr && !own->host_level()) {
-      add_not_honoured(workload, "the topologyConstraint of its set across gangs");
+      add_not_honoured(workload, kSetConstraintPhrase);
     } else {
       workload.sibling_rules.push_back(std::move(rule));
     }

@@ -26,6 +26,20 @@ namespace {
 
 constexpr std::string_view kSkipGrouper = "kai.scheduler/skip-podgrouper";
 
+/// A volume claim that the job's controller will create need not exist yet.
+void note_claims_of_controller(Reading& in) {
+  if (!in.context.volumes) return;
+  const std::string_view field = control_of(in.header->api_version, in.header->kind).claims_field;
+  if (field.empty() || !in.root.value["spec"][field]) return;
+  for (GangDraft& gang : in.gangs) {
+    for (PodRole& role : gang.shape->roles) {
+      PodResources resources = in.context.pod_resources[role.resources];
+      resources.needs.may_create_claims = true;
+      role.resources = in.context.pod_resources.number_of(resources);
+    }
+  }
+}
+
 class Grouper {
  public:
   Grouper(ReadContext& context, const OwnerForest& owners, const config::KindSettings& settings,
@@ -331,6 +345,7 @@ bool Grouper::run_rule(const Head& head, Reading& in, const std::function<void()
     return false;
   }
   find_unmet_levels(in);
+  note_claims_of_controller(in);
   warn_unused_tree_annotations(in);
   tell_refused(in);
   take_gangs(head, in);

@@ -6,7 +6,9 @@
 #include "ingest/drafts/shapes.h"
 #include "ingest/drafts/volcano_requests.h"
 #include "ingest/objects/job_parts.h"
+#include "ingest/objects/not_honoured.h"
 #include "topology/nodes/integer.h"
+#include "topology/text/wording.h"
 
 namespace tessera::ingest {
 namespace {
@@ -47,7 +49,11 @@ bool is_volcano_gang(Reading& in, reader::Value metadata, std::int64_t made) {
                      (made > 0 && in.pods.empty()) ||
                      std::any_of(in.pods.begin(), in.pods.end(),
                                  [](const PodObject* pod) { return pod->managed; });
-  if (apart && has_tier) in.not_honoured.emplace_back("annotations volcano.sh/network-topology-*");
+  const bool is_soft =
+      lower_case(metadata["annotations"]["volcano.sh/network-topology-mode"].text()) == "soft";
+  if (apart && has_tier)
+    in.not_honoured.push_back(std::string("annotations volcano.sh/network-topology-*") +
+                              (is_soft ? "" : kHardTierPhrase));
   return !apart;
 }
 

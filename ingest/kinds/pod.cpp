@@ -90,6 +90,9 @@ GangShape pod_group_shape(Reading& in, PodList pods) {
                          "the request of pod " + role.pods[0] +
                              " counts for all pods of its role, though this one differs");
     }
+    const std::optional<NodeTerms>& nodes = own.pods.filter.required;
+    if (!pod->volume_claims.empty() && nodes && nodes != role.filter.required)
+      require_one_of(*nodes, role.filter);
     ++role.count;
     role.pods.push_back(pod->header.name);
     shape.roles.pop_back();

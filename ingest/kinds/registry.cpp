@@ -52,6 +52,7 @@ auto& workload_priority_classes(ReadContext& c) { return c.workload_priority_cla
 auto& limit_ranges(ReadContext& c) { return c.limit_ranges; }
 auto& runtime_classes(ReadContext& c) { return c.runtime_classes; }
 auto& claims(ReadContext& c) { return c.claims; }
+auto& volume_objects(ReadContext& c) { return c.volume_objects; }
 auto& slices(ReadContext& c) { return c.slices; }
 auto& device_classes(ReadContext& c) { return c.device_classes; }
 auto& taint_rules(ReadContext& c) { return c.taint_rules; }
@@ -89,6 +90,11 @@ std::vector<KindReader> make_kinds() {
       {"", "Pod", v1, true, kAll, KindRole::kWorkload, read_pod, shelf<pods>()},
       {"", "Namespace", v1, false, kIdentity, kOther, read_namespace, shelf<namespaces>()},
       {"", "LimitRange", v1, true, kIdentity, kOther, read_limit_range, shelf<limit_ranges>()},
+      {"", kVolumeClaimKind, v1, true, kIdentity, kOther, read_volume_object,
+       shelf<volume_objects>()},
+      {"", kVolumeKind, v1, false, kIdentity, kOther, read_volume_object, shelf<volume_objects>()},
+      {"storage.k8s.io", kStorageClassKind, v1, false, kIdentity, kOther, read_volume_object,
+       shelf<volume_objects>()},
       {"node.k8s.io", "RuntimeClass", v1, false, kIdentity, kOther, read_runtime_class,
        shelf<runtime_classes>()},
       {"resource.nvidia.com", "ComputeDomain", v1beta1, true, kIdentity, kOther,

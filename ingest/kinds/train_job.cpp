@@ -7,6 +7,7 @@
 
 #include "ingest/fields/conditions.h"
 #include "ingest/kinds/jobset.h"
+#include "ingest/objects/not_honoured.h"
 
 namespace tessera::ingest {
 namespace {
@@ -103,8 +104,9 @@ void read_with_runtime(Reading& in, const Cursor& spec, const JobObject& runtime
     if (is_trainer(jobs[i]) || works) set_node_resources(in, resources, shape.roles[i]);
   }
   if (spec["podSpecOverrides"]) in.not_honoured.emplace_back("spec.podSpecOverrides");
-  if (runtime_spec.value["podGroupPolicy"]["volcano"]["networkTopology"])
-    in.not_honoured.emplace_back("podGroupPolicy.volcano.networkTopology of its runtime");
+  if (const reader::Value tier = runtime_spec.value["podGroupPolicy"]["volcano"]["networkTopology"])
+    in.not_honoured.push_back(std::string("podGroupPolicy.volcano.networkTopology of its runtime") +
+                              (tier["mode"].text() == "soft" ? "" : kHardTierPhrase));
   in.add_gang(finish_shape(in, std::move(shape)), in.pods);
 }
 

@@ -52,6 +52,9 @@ void Batch::settle_cluster(const Cluster& cluster) {
   std::sort(context_.claims.begin(), context_.claims.end(),
             [](const auto& a, const auto& b) { return a.key() < b.key(); });
   if (cluster.counts_devices) settle_devices(context_, settings_);
+  if (!context_.volume_objects.empty())
+    context_.volumes =
+        std::make_shared<ingest::VolumeIndex>(std::exchange(context_.volume_objects, {}));
   keep_caps(context_);
   if (cluster.warns_of_nodes) check_nodes(context_);
   check_kai_queues(context_);
@@ -66,6 +69,9 @@ void Batch::settle_cluster(const Cluster& cluster) {
 ingest::LinkedWorkloads Batch::link(ingest::Keep keep) {
   if (!priorities_) priorities_.emplace(context_, settings_.kind_rules());
   count_needs_of_pods(context_, settings_);
+  // In a cluster, the connector looks at the neighbors and volumes of each pod until its release.
+  if (settings_.profile_for().pod_constraints && !context_.expects_pods)
+    settle_constraints_of_pods(context_);
   ingest::LinkedWorkloads linked =
       link_objects(context_, *priorities_, settings_.kind_rules(), keep);
   if (linked.grouping) settle_requests(context_, *linked.grouping);

@@ -6,11 +6,13 @@
 #include <set>
 
 #include "ingest/devices/device_index.h"
+#include "ingest/link/hard_constraints.h"
 #include "ingest/link/quota_request.h"
 #include "ingest/link/sibling_rules.h"
 #include "ingest/link/together.h"
 #include "ingest/objects/device_objects.h"
 #include "ingest/objects/job_parts.h"
+#include "model/siblings.h"
 #include "model/slots.h"
 #include "topology/nodes/device_sets.h"
 #include "topology/nodes/locks.h"
@@ -46,6 +48,8 @@ struct CountedNeeds {
   std::vector<std::string> not_honoured = {};
   std::int64_t domain_nodes = 0;
   std::vector<topology::Symbol> features = {};
+  std::vector<std::string> unallocated = {};  // Other pods may name these ResourceClaims too.
+  bool shares_node = false;                   // Other pods of its gang do so.
 };
 
 /// `name` is empty for a template, from which `pods` are made.
@@ -53,15 +57,27 @@ struct Claimant {
   const std::string& namespace_name;
   std::string_view name;
   std::int64_t pods = 1;
-  const core::Workload* workload = nullptr;  // This is set for a template.
+  const core::Workload* workload = nullptr;  // This is not set for a bound pod.
 };
 
 /// The admission of a workload counts in place of its pods, so it must include their devices.
 bool is_held_by_own_pod(const ReadContext& context, const Claimant& pod, const ClaimObject& claim) {
-  if (pod.workload == nullptr || pod.pods > 1) return false;
+  if (!pod.name.empty() || pod.pods > 1) return false;
   const core::PodList& pods = context.inventory.pods;
   const std::size_t holder = pods.find({claim.namespace_name, claim.first_pod});
   return holder < pods.size() && pods.pointers()[holder]->workload == pod.workload->key();
+}
+
+/// Returns how many pods of the gang name this ResourceClaim.
+std::int64_t pods_with_claim(const ReadContext& context, const core::Workload& workload,
+                             const std::string& name) {
+  const auto is_it = [&](const ClaimName& each) { return !each.of_template && each.name == name; };
+  std::int64_t pods = 0;
+  for (std::size_t p = 0; p < workload.templates.size(); ++p) {
+    if (std::ranges::any_of(context.pod_resources[workload.templates[p]].needs.claims, is_it))
+      pods += workload.gang.pod_sets[p].count;
+  }
+  return pods;
 }
 
 /// A template can be replaced while its pods exist, so a pod's own claim says more.
@@ -81,7 +97,14 @@ void count_claim(const ReadContext& context, const config::ResourceRules& rules,
   std::vector<std::string> ignored = claim->not_honoured;
   const bool is_shared = !name.of_template && pod.pods > 1;
   const bool is_allocated = !claim->devices.empty() && !name.of_template;
-  if (is_shared && !is_allocated) ignored.emplace_back(kSharedPhrase);
+  const bool is_on_one_node =
+      !name.of_template && !is_allocated && context.devices.is_on_one_node(*claim);
+  std::int64_t sharers = name.of_template ? 1 : pod.pods;
+  if (is_on_one_node && pod.workload != nullptr)
+    sharers = std::max(sharers, pods_with_claim(context, *pod.workload, name.name));
+  if (is_on_one_node) out.unallocated.push_back(name.name);
+  out.shares_node = out.shares_node || (is_on_one_node && sharers > 1);
+  if (is_shared && !is_allocated && !is_on_one_node) ignored.emplace_back(kSharedPhrase);
   if (claim->reach) out.use.reaches.push_back(*claim->reach);
   for (const ClaimObject* each : {own, named}) {
     if (each != nullptr && !is_shared && !each->compute_domain.empty())
@@ -90,10 +113,10 @@ void count_claim(const ReadContext& context, const config::ResourceRules& rules,
   if (!pod.name.empty() && !claim->devices.empty() && context.allocations) {
     if (claim->first_pod.empty() || claim->first_pod == pod.name)
       out.use.add(context.allocations->use_of(*claim));
-  } else if (!is_shared && claim->source != ClaimObject::Source::kContainers &&
+  } else if ((!is_shared || is_on_one_node) && claim->source != ClaimObject::Source::kContainers &&
              (!is_allocated || is_held_by_own_pod(context, pod, *claim))) {
     for (const ClaimObject::Request& each : claim->requests)
-      out.use.add(context.devices.use_of(each, rules, ignored));
+      out.use.add(context.devices.use_of(each, rules, ignored, std::max<std::int64_t>(1, sharers)));
   }
   for (std::string& what : ignored) out.not_honoured.push_back(what.append(" in ").append(shown));
 }
@@ -242,9 +265,10 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
   const bool repels_others = any([](const PodNeeds& needs) { return needs.other_anti_affinity; });
   std::erase_if(workload.not_honoured, [&](const std::string& phrase) {
     return phrase == kClaimsPhrase || phrase == kPortsPhrase ||
-           (phrase == kAntiAffinityPhrase && !repels_others);
+           (phrase == kAntiAffinityPhrase && !repels_others) ||
+           (phrase == kSpreadPhrase && !any(std::mem_fn(&PodNeeds::other_spread)));
   });
-  PodSetsByName domains, labels, preferred;
+  PodSetsByName domains, labels, preferred, unallocated;
   std::string claimed;
   for (std::size_t i = 0; i < templates.size(); ++i) {
     solver::PodSet& pod_set = workload.gang.pod_sets[i];
@@ -265,6 +289,8 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
     workload.claimed_nodes = std::max(workload.claimed_nodes, own.domain_nodes);
     for (std::string& phrase : own.not_honoured) add_not_honoured(workload, std::move(phrase));
     if (!own.compute_domain.empty()) domains[own.compute_domain].insert(pod_set.name);
+    if (own.shares_node) labels[topology::hostname_label().str()].insert(pod_set.name);
+    for (const std::string& claim : own.unallocated) unallocated[claim].insert(pod_set.name);
     for (const topology::Symbol label : needs.together) labels[label.str()].insert(pod_set.name);
     for (const topology::Symbol label : needs.near) preferred[label.str()].insert(pod_set.name);
   }
@@ -276,6 +302,14 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
     std::erase(workload.not_honoured, kAffinityPhrase);
   if (!domains.empty()) std::erase(workload.not_honoured, kGroupClaimsPhrase);
   add_sibling_rules(context, workload);
+  add_volume_rules(context, workload);
+  for (const auto& [claim, pod_sets] : unallocated) {
+    workload.sibling_rules.push_back(
+        {.kind = core::SiblingRule::Kind::kTogether,
+         .level = topology::hostname_label(),
+         .selector = {core::label_is(core::kUsesKey, "the shared ResourceClaim " + claim)},
+         .pod_sets = {pod_sets.begin(), pod_sets.end()}});
+  }
   if (profile.compute_domain_placement && domains.size() == 1 && !claimed.empty())
     workload.claimed_domain = workload.namespace_name + "/" + claimed;
 }
@@ -300,26 +334,6 @@ void note_shared_claims(const ReadContext& context, std::vector<core::Workload>&
   }
 }
 
-void note_shared_affinity(const ReadContext& context, std::vector<core::Workload>& workloads) {
-  std::map<std::string_view, std::set<core::Workload*>> users;
-  for (core::Workload& workload : workloads) {
-    for (const std::uint32_t number : workload.templates) {
-      const std::string& peers = context.pod_resources[number].needs.peers;
-      if (!peers.empty() && !workload.status.finished) users[peers].insert(&workload);
-    }
-  }
-  for (const PodObject& pod : context.pods) {
-    const bool is_foreign = !pod.record.node.empty() && pod.record.workload.empty() && !pod.ended;
-    if (is_foreign && pod.needs && users.contains(pod.needs->peers))
-      users[pod.needs->peers].insert(nullptr);
-  }
-  for (const auto& [peers, all] : users) {
-    for (core::Workload* each : all) {
-      if (each != nullptr && all.size() > 1) add_not_honoured(*each, kPeersPhrase);
-    }
-  }
-}
-
 void add_needs(const ReadContext& context, const config::Settings& settings,
                const core::Workload& workload, const PodNeeds& needs, const std::string& pod,
                std::int64_t pods, core::PodShape& shape) {
@@ -327,8 +341,9 @@ void add_needs(const ReadContext& context, const config::Settings& settings,
     shape.quota = quota_request(shape.request, settings.resources);
     return;
   }
-  const CountedNeeds counted = counted_needs(
-      context, settings.resources, {workload.namespace_name, pod, pods}, needs, shape.request);
+  const CountedNeeds counted =
+      counted_needs(context, settings.resources, {workload.namespace_name, pod, pods, &workload},
+                    needs, shape.request);
   shape.quota = add_use(context, settings.resources, counted, shape.request, shape.filter);
 }
 

@@ -24,11 +24,9 @@ void count_needs_of_pods(ReadContext& context, const config::Settings& settings)
 void count_needs(const ReadContext& context, const config::Settings& settings,
                  core::Workload& workload);
 
-/// Workloads that name one unallocated ResourceClaim are placed apart, so each gets a warning.
+/// Workloads that name one unallocated ResourceClaim share a node, but each is charged its devices.
+/// So each gets a warning.
 void note_shared_claims(const ReadContext& context, std::vector<core::Workload>& workloads);
-/// Warns the gangs whose required affinity also selects the pods of another gang with the same
-/// term.
-void note_shared_affinity(const ReadContext& context, std::vector<core::Workload>& workloads);
 
 /// Adds the needs of the pod of that name to its shape, and sets its quota. Its pod set has `pods`.
 void add_needs(const ReadContext& context, const config::Settings& settings,

@@ -185,6 +185,7 @@ class Linker {
   UnsizedPodSets unsized_{context_.pod_resources};
   std::set<std::string> running_pods_, ended_pods_;  // of -f, that belong to no workload
   UnplacedPods unplaced_;
+  std::unordered_map<std::string, topology::AskedText> labels_of_daemons_;  // They share each text.
   std::set<std::string> ended_;  // admitted workloads whose job is finished
 };
 
@@ -436,9 +437,15 @@ void Linker::add_pod(std::size_t at) {
     read_exclusive_label(pod.header, pod.record);
   pod.record.kai_queue = topology::AskedText(kai_queue);
   const bool has_stand_in = pod.managed || (owner && linked_[*owner].has_domains());
-  if (!has_stand_in)
+  if (has_stand_in) {
+    pod.record.rules.clear();
+  } else if (!is_of_node(pod.header)) {
     pod.record.labels =
         labels_of_bound_pod(pod.header, owner ? &linked_[*owner].workload : nullptr);
+  } else if (!context_.expects_pods) {
+    const std::string labels = packed_labels(pod.header.labels);
+    pod.record.labels.of_pods = labels_of_daemons_.try_emplace(labels, labels).first->second;
+  }
   bound_.push_back(keep_ == Keep::kNothing ? std::move(pod.record) : pod.record);
 }
 

@@ -133,9 +133,7 @@ void settle_requests(const ReadContext& context, const config::Settings& setting
     if (workload.compute_domain.empty()) workload.replicas.clear();
     name_uncounted_gpus(workload);
   }
-  if (!settings.profile_for().pod_constraints) return;
-  note_shared_claims(context, workloads);
-  note_shared_affinity(context, workloads);
+  if (settings.profile_for().pod_constraints) note_shared_claims(context, workloads);
 }
 
 void settle_requests(const ReadContext& context, Grouping& grouping) {

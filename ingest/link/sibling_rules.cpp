@@ -7,8 +7,10 @@
 #include "ingest/fields/field_text.h"
 #include "ingest/groups/group_levels.h"
 #include "ingest/objects/job_parts.h"
+#include "ingest/objects/sibling_terms.h"
 #include "model/siblings.h"
 #include "topology/derive.h"
+#include "topology/nodes/locks.h"
 
 namespace tessera::ingest {
 namespace {
@@ -18,6 +20,13 @@ using RuleKind = SiblingRule::Kind;
 
 constexpr std::size_t kMostRulesOfGang = 8;
 
+/// In a cluster, the connector keeps the terms about unrelated pods, because it sees all pods until
+/// the release.
+bool is_left_to_connector(const SiblingRule& rule) {
+  return !rule.namespaces.empty() || rule.kind == RuleKind::kBeside || spares_own_gang(rule) ||
+         (rule.avoids() && rule.level == topology::hostname_label());
+}
+
 /// Returns each rule once, with the pod sets that have it.
 std::vector<SiblingRule> merged_rules(const ReadContext& context, const core::Workload& workload) {
   std::vector<SiblingRule> rules;
@@ -25,6 +34,7 @@ std::vector<SiblingRule> merged_rules(const ReadContext& context, const core::Wo
   for (std::size_t p = 0; p < workload.templates.size(); ++p) {
     for (const SiblingRule& rule :
          context.pod_resources[workload.templates[p]].needs.sibling_rules) {
+      if (context.expects_pods && is_left_to_connector(rule)) continue;
       const auto is_same = [&](const SiblingRule* each) { return *each == rule; };
       const auto at = static_cast<std::size_t>(
           std::find_if(written.begin(), written.end(), is_same) - written.begin());
@@ -57,9 +67,10 @@ class RuleLinker {
       return refuse("Too many: a gang has at most " + std::to_string(kMostRulesOfGang) +
                     " different spreading rules, spread constraints and terms of pod affinity");
     for (SiblingRule& rule : rules) {
-      const bool is_kept = rule.kind == RuleKind::kShare      ? take_share(rule)
-                           : rule.kind == RuleKind::kTogether ? take_affinity(rule)
-                                                              : take_spread(rule);
+      const bool is_kept = rule.kind == RuleKind::kShare  ? take_share(rule)
+                           : rule.kind == RuleKind::kSkew ? take_spread(rule)
+                           : rule.joins()                 ? take_affinity(rule)
+                                                          : take_anti_affinity(rule);
       if (is_kept) workload_.sibling_rules.push_back(std::move(rule));
     }
   }
@@ -130,40 +141,83 @@ class RuleLinker {
     return fault.empty();
   }
 
-  bool take_affinity(const SiblingRule& rule) {
+  /// Returns true if the rule selects only pods of this gang.
+  bool has_no_siblings(const SiblingRule& rule) const {
     const auto names_own_job = [&](const topology::LabelRequirement& each) {
       return core::is_job_name_label(each.key.view()) &&
              each == core::label_is(each.key.view(), workload_.origin.name);
     };
-    const bool has_no_siblings =
-        workload_.origin.replica.empty() &&
-        std::any_of(rule.selector.begin(), rule.selector.end(), names_own_job);
-    if (!has_no_siblings && !has_hosts()) add_not_honoured(workload_, kPeersPhrase);
-    return !has_no_siblings && has_hosts();
+    return workload_.origin.replica.empty() && std::ranges::any_of(rule.selector, names_own_job);
   }
 
-  /// A spread constraint or an anti-affinity is about whole gangs if it selects one pod of each.
-  bool take_spread(const SiblingRule& rule) {
-    const bool repels = rule.kind == RuleKind::kApart;
+  /// Above the hosts, a rule by host is left to kube-scheduler, as the choice of the node is.
+  bool can_keep(const SiblingRule& rule) {
+    if (!has_hosts() && rule.level != topology::hostname_label() && !context_.expects_pods)
+      refuse("spec.affinity: " + rule_text(rule) +
+             " to other pods needs a topology that ends at kubernetes.io/hostname");
+    return has_hosts();
+  }
+
+  bool take_affinity(const SiblingRule& rule) {
+    if (rule.kind == RuleKind::kBeside) return can_keep(rule);
+    if (!has_no_siblings(rule) && !has_hosts()) add_not_honoured(workload_, kPeersPhrase);
+    return !has_no_siblings(rule) && has_hosts();
+  }
+
+  /// These count the pods of the gang.
+  struct OwnPods {
     std::int64_t selected = 0, selected_with_rule = 0, with_rule = 0;
+  };
+
+  std::int64_t selected_in(const SiblingRule& rule, const solver::PodSet& pods) const {
+    const std::string& name = workload_.namespace_name;
+    if (spares_own_gang(rule) || !reaches(rule, name, name)) return 0;
+    return core::selected_pods(rule, workload_, pods, pods.count);
+  }
+
+  OwnPods own_pods(const SiblingRule& rule) const {
+    OwnPods own;
     for (const solver::PodSet& each : workload_.gang.pod_sets) {
-      const std::int64_t pods = core::selected_pods(rule, workload_, each, each.count);
-      selected += pods;
-      selected_with_rule += rule.binds(each.name) ? pods : 0;
-      with_rule += rule.binds(each.name) ? each.count : 0;
+      const std::int64_t pods = selected_in(rule, each);
+      own.selected += pods;
+      own.selected_with_rule += rule.binds(each.name) ? pods : 0;
+      own.with_rule += rule.binds(each.name) ? each.count : 0;
     }
+    return own;
+  }
+
+  /// A spread constraint is about whole gangs if it selects one pod of each. One by host that
+  /// selects its own pod has become a lock. In a cluster, the labels of the pods may yet do that.
+  bool take_spread(const SiblingRule& rule) {
+    const OwnPods own = own_pods(rule);
     const bool is_by_host = rule.level == topology::hostname_label();
-    if (selected == 1 && selected_with_rule == 1 && (!repels || with_rule == 1) && !is_by_host &&
-        has_hosts())
-      return true;
-    // In a cluster, the connector keeps a constraint by host, and an anti-affinity to other pods.
-    const bool is_refused = rule.is_required && !is_by_host && (!repels || selected > 0);
-    if (is_refused) {
-      refuse(repels ? kAntiAffinityRefusal : kSpreadRefusal);
-    } else if (!rule.is_required || !context_.expects_pods) {
-      add_not_honoured(workload_, repels ? kAntiAffinityPhrase : kSpreadPhrase);
-    }
+    if (own.selected == 1 && own.selected_with_rule == 1 && !is_by_host && has_hosts()) return true;
+    if (!rule.is_required) add_not_honoured(workload_, kSpreadPhrase);
+    if (rule.is_required && !(is_by_host && context_.expects_pods)) refuse(kSpreadRefusal);
     return false;
+  }
+
+  bool take_anti_affinity(const SiblingRule& rule) {
+    const OwnPods own = own_pods(rule);
+    if (context_.expects_pods && own.selected_with_rule == 0) return false;
+    if (rule.level == topology::hostname_label()) {
+      if (own.selected > (rule.kind == RuleKind::kLocked ? own.selected_with_rule : 0))
+        give_distinct_nodes(rule);
+      return !has_no_siblings(rule) && can_keep(rule);
+    }
+    const bool is_of_one_pod =
+        own.selected == 1 && own.selected_with_rule == 1 && own.with_rule == 1;
+    if (own.selected == 0 || is_of_one_pod) return can_keep(rule);
+    refuse(kAntiAffinityRefusal);
+    return false;
+  }
+
+  /// The rule keeps some pods of the gang from others, which no lock of its own covers.
+  void give_distinct_nodes(const SiblingRule& rule) {
+    for (solver::PodSet& each : workload_.gang.pod_sets) {
+      if (rule.binds(each.name) || selected_in(rule, each) > 0)
+        each.request.set(topology::distinct_nodes_lock(), 1);
+    }
   }
 
   const ReadContext& context_;
@@ -183,7 +237,6 @@ void add_sibling_rules(const ReadContext& context, core::Workload& workload) {
           [](const PodNeeds& each) { return !each.sibling_rules.empty() || each.spreading_fault; }))
     return;
   std::erase(workload.not_honoured, kSpreadingPhrase);
-  if (!has(std::mem_fn(&PodNeeds::other_spread))) std::erase(workload.not_honoured, kSpreadPhrase);
   RuleLinker linker(context, workload);
   for (const std::uint32_t number : workload.templates) {
     if (const auto& fault = context.pod_resources[number].needs.spreading_fault)

@@ -5,6 +5,8 @@
 #include "ingest/devices/device_index.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/objects/node_filter_reader.h"
+#include "topology/text/stable_hash.h"
+#include "topology/text/wording.h"
 
 namespace tessera::ingest {
 namespace {
@@ -22,6 +24,32 @@ void check_syntax(ReadContext& context, const ObjectHeader& header, Value expres
                   context.where(header, expression, path)});
 }
 
+std::int64_t thousandths_of(Value quantity) {
+  const auto amount = topology::Quantity::parse(quantity.text());
+  return amount ? std::max<std::int64_t>(0, amount->milli_value().value_or(INT64_MAX)) : 0;
+}
+
+/// A name is the same with and without the domain of its driver.
+Counters capacities_in(Value quantities) {
+  Counters all;
+  for (Value each = quantities.first(); each; each = each.next())
+    all.emplace_back(each.key().substr(each.key().find('/') + 1), thousandths_of(each));
+  return all;
+}
+
+/// A request for capacity selects the devices that have that much.
+std::string selector_for_capacity(Value request) {
+  const auto literal = [](std::string_view text) { return "r'" + std::string(text) + "'"; };
+  const std::size_t slash = request.key().find('/');
+  const std::string domain = slash == std::string_view::npos
+                                 ? "device.driver"
+                                 : literal(request.key().substr(0, slash)),
+                    all = "device.capacity[" + domain + "]",
+                    name = literal(request.key().substr(slash + 1));
+  return name + " in " + all + " && !" + all + "[" + name + "].isLessThan(quantity(" +
+         literal(request.text()) + "))";
+}
+
 DeviceSelector read_device_selectors(ReadContext& context, const ObjectHeader& header, Value parent,
                                      const std::string& path) {
   const Value list = context.sequence(header, parent, "selectors", path);
@@ -34,6 +62,8 @@ DeviceSelector read_device_selectors(ReadContext& context, const ObjectHeader& h
     check_syntax(context, header, each["cel"]["expression"], own + ".expression");
     expressions.push_back(context.text(header, each["cel"], "expression", own).value_or(""));
   }
+  for (Value each = parent["capacity"]["requests"].first(); each; each = each.next())
+    expressions.push_back(selector_for_capacity(each));
   return DeviceSelector(expressions);
 }
 
@@ -72,9 +102,36 @@ void read_device_request(ReadContext& context, const ObjectHeader& header, Value
 
   } else if (device_class != kDaemonClass && request["adminAccess"].text() != "true") {
     claim.requests.push_back({name, device_class, count, mode == "All",
-                              read_device_selectors(context, header, request, path)});
+                              read_device_selectors(context, header, request, path),
+                              capacities_in(request["capacity"]["requests"])});
     if (request["tolerations"].size() > 0) claim.not_honoured.emplace_back("device tolerations");
-    if (request["capacity"].size() > 0) claim.not_honoured.emplace_back("requests for capacity");
+  }
+}
+
+/// Constraints on the same requests hold together. Each such group becomes a request of its own.
+void read_constraints(Value list, ClaimObject& claim) {
+  std::map<std::set<std::string_view>, DeviceConstraint> groups;
+  for (Value each = list.first(); each; each = each.next()) {
+    std::set<std::string_view> names;
+    for (Value name = each["requests"].first(); name; name = name.next()) names.insert(name.text());
+    if (names.size() == claim.requests.size()) names.clear();
+    if (each["matchAttribute"]) groups[names].matching.emplace_back(each["matchAttribute"].text());
+    if (each["distinctAttribute"])
+      groups[names].distinct.emplace_back(each["distinctAttribute"].text());
+  }
+  for (auto& [names, constraint] : groups) {
+    std::string text = joined(constraint.matching) + ";" + joined(constraint.distinct);
+    for (const ClaimObject::Request& each : claim.requests) {
+      if (each.constraint || (!names.empty() && !names.contains(each.name))) continue;
+      constraint.parts.push_back({each.set(), each.takes_all ? 0 : each.count});
+      text += ";" + each.device_class + " " + std::to_string(each.selector.hash()) + " " +
+              std::to_string(constraint.parts.back().count);
+    }
+    if (constraint.parts.empty()) continue;
+    constraint.hash = stable_hash(text) | 1U;
+    claim.requests.push_back({.device_class = constraint.parts[0].set.first,
+                              .count = 1,
+                              .constraint = std::make_shared<DeviceConstraint>(constraint)});
   }
 }
 
@@ -82,13 +139,17 @@ bool repels_claims(Value taint) {
   return taint["effect"].text() == "NoSchedule" || taint["effect"].text() == "NoExecute";
 }
 
-DeviceFields::Field attribute_of(Value written) {
+void add_attribute(Value written, DeviceFields& fields) {
   using enum DeviceFields::Type;
+  constexpr auto kSection = DeviceFields::Section::kAttributes;
   for (const auto& [key, type] :
        {std::pair("string", kString), {"int", kInt}, {"bool", kBool}, {"version", kVersion}}) {
-    if (written[key]) return {type, written[key].text()};
+    if (written[key]) return fields.add(kSection, written.key(), {type, written[key].text()});
   }
-  return {kOther, ""};
+  std::string items(written.text());
+  for (Value each = written.first().first(); each; each = each.next())
+    items.append(each.text()) += ',';
+  fields.add(kSection, written.key(), {kOther, items});
 }
 
 /// `name_key` is the field of each set that has its name.
@@ -96,10 +157,8 @@ Counters counters_of(Value sets, std::string_view name_key) {
   Counters all;
   for (Value set = sets.first(); set; set = set.next()) {
     for (Value each = set["counters"].first(); each; each = each.next()) {
-      const auto amount = topology::Quantity::parse(each["value"].text());
-      all.emplace_back(
-          std::string(set[name_key].text()).append("/").append(each.key()),
-          amount ? std::max<std::int64_t>(0, amount->milli_value().value_or(INT64_MAX)) : 0);
+      all.emplace_back(std::string(set[name_key].text()).append("/").append(each.key()),
+                       thousandths_of(each["value"]));
     }
   }
   return all;
@@ -139,7 +198,7 @@ Device device_of(std::string_view driver, Value written) {
   for (Value taint = written["taints"].first(); taint; taint = taint.next())
     device.is_tainted = device.is_tainted || repels_claims(taint);
   for (Value each = written["attributes"].first(); each; each = each.next())
-    device.fields.add(kAttributes, each.key(), attribute_of(each));
+    add_attribute(each, device.fields);
   for (Value each = written["capacity"].first(); each; each = each.next())
     device.fields.add(
         kCapacity, each.key(),
@@ -148,6 +207,12 @@ Device device_of(std::string_view driver, Value written) {
   if (type && driver == kChannelDriver) device.is_ordinary = type.text() == "channel";
   if (type && driver == kGpuDriver) device.is_ordinary = type.text() == "gpu";
   device.is_shared = written["allowMultipleAllocations"].text() == "true";
+  for (Value each = written["capacity"].first(); each && device.is_shared; each = each.next()) {
+    const std::string_view name = each.key().substr(each.key().find('/') + 1);
+    const Value usual = each["requestPolicy"]["default"];
+    device.capacities.emplace_back(name, thousandths_of(each["value"]));
+    device.usual_shares.emplace_back(name, thousandths_of(usual ? usual : each["value"]));
+  }
   device.consumes = counters_of(written["consumesCounters"], "counterSet");
   return device;
 }
@@ -170,7 +235,8 @@ void read_claim_status(ReadContext& context, const ObjectHeader& header, Value r
     };
     if (each["bindingConditions"].size() > 0) claim.has_binding_conditions = true;
     if (each["adminAccess"].text() != "true")
-      claim.devices.push_back({field("request"), field("driver"), field("pool"), field("device")});
+      claim.devices.push_back({field("request"), field("driver"), field("pool"), field("device"),
+                               capacities_in(each["consumedCapacity"])});
   }
   for (Value each = root["status"]["reservedFor"].first(); each && claim.first_pod.empty();
        each = each.next()) {
@@ -221,7 +287,8 @@ void read_resource_claim(ReadContext& context, const ObjectHeader& header, Value
   for (Value each = requests.first(); each; each = each.next())
     read_device_request(context, header, each, item(path + ".requests", number++), claim);
   if (!is_template) read_claim_status(context, header, root, claim);
-  if (devices["constraints"].size() > 0) claim.not_honoured.emplace_back("device constraints");
+  if (!context.few_enough(header, devices["constraints"], "constraints", path)) return;
+  read_constraints(devices["constraints"], claim);
   if (context.error_count() == errors) context.claims.push_back(std::move(claim));
 }
 
@@ -260,7 +327,8 @@ void read_device_taint_rule(ReadContext& context, const ObjectHeader& header, Va
   const auto field = [&](const char* key) {
     return context.text(header, selector, key, path).value_or("");
   };
-  TaintRuleObject rule{field("driver"), field("pool"), field("device")};
+  TaintRuleObject rule{field("driver"), field("pool"), field("device"),
+                       read_device_selectors(context, header, selector, path)};
   std::string of_class = field("deviceClassName");
   const bool has_effect = context.text(header, taint, "effect", "spec.taint").has_value();
   if (context.error_count() != errors) return;
@@ -270,9 +338,6 @@ void read_device_taint_rule(ReadContext& context, const ObjectHeader& header, Va
     context.warning(header, taint["effect"], "spec.taint.effect",
                     "is unknown, so the rule does not count (right: NoSchedule, NoExecute, None)");
   if (!selector || !repels_claims(taint)) return;  // Without a selector, no device matches.
-  if (selector["selectors"].size() > 0)
-    return context.warning(header, selector["selectors"], path + ".selectors",
-                           "CEL selectors are not evaluated, so the rule does not count");
   if (of_class == kChannelClass) of_class = kChannelDriver;
   if (rule.driver.empty()) rule.driver = of_class;
   if (of_class.empty() || of_class == rule.driver) context.taint_rules.push_back(std::move(rule));

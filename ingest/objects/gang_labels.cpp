@@ -48,11 +48,11 @@ void add_role_labels(const std::string& pod_set, const topology::AskedText& labe
   if (labels != workload.labels.of_pods) workload.labels.roles.push_back({pod_set, labels});
 }
 
+bool is_of_node(const ObjectHeader& pod) {
+  return !pod.owners.empty() && (pod.owners[0].kind == "DaemonSet" || pod.owners[0].kind == "Node");
+}
+
 core::SiblingLabels labels_of_bound_pod(const ObjectHeader& pod, const core::Workload* gang) {
-  // A cluster has many of these, and no service spreads among them.
-  const bool is_of_node =
-      !pod.owners.empty() && (pod.owners[0].kind == "DaemonSet" || pod.owners[0].kind == "Node");
-  if (is_of_node) return {};
   const topology::AskedText own(packed_labels(pod.labels));
   if (gang == nullptr) return {job_labels(pod), own};
   std::string packed;

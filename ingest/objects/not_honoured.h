@@ -7,6 +7,11 @@
 
 namespace tessera::ingest {
 
+/// A waiting gang is Invalid if it has the first phrase, or one that ends with the second.
+inline constexpr const char *kSetConstraintPhrase =
+                                "the topologyConstraint of its set across gangs",
+                            *kHardTierPhrase = " in the mode hard";
+
 /// Takes an entry of Workload::not_honoured. If the profile or the input is its cause, the result
 /// says so.
 std::string with_cause(const std::string& phrase);

@@ -5,9 +5,11 @@
 #include <optional>
 #include <set>
 
+#include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/objects/node_features.h"
 #include "ingest/objects/sibling_terms.h"
+#include "ingest/objects/volumes.h"
 #include "model/siblings.h"
 #include "topology/nodes/locks.h"
 #include "topology/nodes/node_record.h"
@@ -17,6 +19,10 @@ namespace tessera::ingest {
 namespace {
 
 using reader::Value;
+using RuleKind = core::SiblingRule::Kind;
+
+constexpr const char *kHardTerms = "requiredDuringSchedulingIgnoredDuringExecution",
+                     *kSoftTerms = "preferredDuringSchedulingIgnoredDuringExecution";
 
 /// Controllers put the name of the role into these labels.
 constexpr std::string_view kLabelsOfRole[] = {
@@ -32,26 +38,34 @@ class NeedsReader {
     read_claims();
     needs_.features = needed_features(pod_.spec);
     for (const char* list : {"containers", "initContainers"}) read_ports(list);
-    read_terms("podAffinity", false);
-    read_terms("podAntiAffinity", true);
-    needs_.other_spread =
-        !read_spread_constraints(context_, header_, pod_, own_labels(), needs_.sibling_rules);
-    needs_.spreading_fault =
-        read_spreading_annotation(context_, header_, pod_, needs_.sibling_rules);
-    if (!needs_.spreading_fault)
-      needs_.spreading_fault = oversized_selector(context_, header_, pod_);
+    if (header_.kind != "Pod")
+      needs_.volume_claims = volume_claims(pod_.metadata, pod_.spec, false);
+    read_affinity();
+    read_anti_affinity();
+    read_spread_constraints();
+    if (auto fault = read_spreading_annotation(context_, header_, pod_, needs_.sibling_rules))
+      needs_.spreading_fault = std::move(fault);
     return std::move(needs_);
   }
 
  private:
   void read_claims();
   void read_ports(const std::string& list);
-  void read_terms(const std::string& key, bool repels);
-  bool take_term(Value term, const std::string& path, bool repels);
-  bool avoid_siblings(Value term, const std::string& path);
-  void join_siblings();
-  OwnLabel own_labels() const {
-    return [this](std::string_view key) { return own_label(key); };
+  struct WrittenTerm {
+    Value written;
+    PodTerm term;
+    topology::Symbol level;
+  };
+
+  std::optional<WrittenTerm> read_term(Value written, const std::string& path, bool must_hold);
+  std::vector<WrittenTerm> required_terms(const std::string& key);
+  bool read_preferred_affinity();
+  void read_affinity();
+  void read_anti_affinity();
+  void read_spread_constraints();
+  bool lock_host(const WrittenTerm& each);
+  void add_rule(RuleKind kind, topology::Symbol level, const PodTerm& term) {
+    needs_.sibling_rules.push_back(rule_of_term(kind, level, term, header_.namespace_name));
   }
   std::optional<std::string> own_selector(Value term) const;
   std::optional<std::string> own_label(std::string_view key) const;
@@ -60,10 +74,6 @@ class NeedsReader {
   const ObjectHeader& header_;
   const WrittenPod& pod_;
   PodNeeds needs_;
-  bool has_own_peers_ = false;
-  /// kube-scheduler counts a pod for a term of affinity only if it matches all terms. This is
-  /// absent if a SiblingRule cannot say that.
-  std::optional<PodSelector> joint_selector_ = PodSelector();
 };
 
 void NeedsReader::read_claims() {
@@ -111,81 +121,118 @@ void NeedsReader::read_ports(const std::string& list) {
   }
 }
 
-void NeedsReader::read_terms(const std::string& key, bool repels) {
-  constexpr const char* kHardTerms = "requiredDuringSchedulingIgnoredDuringExecution";
-  const Value terms = pod_.spec["affinity"][key];
-  if (terms.size() == 0) return;
+/// Returns nothing for a term that can be no rule. If it must hold, the gang is then Invalid.
+std::optional<NeedsReader::WrittenTerm> NeedsReader::read_term(Value written,
+                                                               const std::string& path,
+                                                               bool must_hold) {
+  PodTerm term = read_pod_term(header_.namespace_name, written,
+                               [this](std::string_view key) { return own_label(key); });
+  if (header_.kind == "Pod") term.spares_own_gang = false;
+  std::string fault = selector_fault(written, term), field = ".labelSelector";
+  if (!is_label_key(term.topology_key))
+    std::tie(fault, field) = std::pair("Invalid value: must be the key of a label", ".topologyKey");
+  if (must_hold && !fault.empty())
+    needs_.spreading_fault = {ErrorCode::kConflict, fault,
+                              context_.where(header_, written, path + field)};
+  if (!fault.empty()) return std::nullopt;
+  return context_
+      .asked_name(header_, written["topologyKey"], path + ".topologyKey", term.topology_key)
+      .transform([&](topology::Symbol level) {
+        return WrittenTerm{written, term, level};
+      });
+}
+
+std::vector<NeedsReader::WrittenTerm> NeedsReader::required_terms(const std::string& key) {
+  std::vector<WrittenTerm> terms;
+  const Value affinity = pod_.spec["affinity"][key];
+  if (affinity.size() == 0) return terms;
   const std::string path = pod_.spec_path + ".affinity." + key;
-  constexpr const char* kSoftTerms = "preferredDuringSchedulingIgnoredDuringExecution";
-  if (!context_.few_enough(header_, terms[kSoftTerms], kSoftTerms, path)) return;
-  bool other = false;
-  for (Value each = terms[kSoftTerms].first(); each; each = each.next()) {
-    const Value term = each["podAffinityTerm"], label = term["topologyKey"];
-    const bool draws_itself = !repels && !label.text().empty() && own_selector(term);
-    const auto level =
-        draws_itself ? context_.asked_name(header_, label, path, label.text()) : std::nullopt;
-    if (level) needs_.near.push_back(*level);
-    other = other || !level;
-  }
-  const Value list = context_.sequence(header_, terms, kHardTerms, path);
-  if (!context_.few_enough(header_, list, kHardTerms, path)) return;
+  const Value list = context_.sequence(header_, affinity, kHardTerms, path);
+  if (!context_.few_enough(header_, list, kHardTerms, path)) return terms;
   std::size_t number = 0;
-  for (Value term = list.first(); term; term = term.next())
-    other = !take_term(term, item(path + "." + kHardTerms, number++), repels) || other;
-  (repels ? needs_.other_anti_affinity : needs_.other_affinity) = other;
-  if (!repels) join_siblings();
-}
-
-void NeedsReader::join_siblings() {
-  if (!joint_selector_ || has_own_peers_) return;
-  needs_.peers.clear();
-  for (const topology::Symbol level : needs_.together)
-    needs_.sibling_rules.push_back(
-        {core::SiblingRule::Kind::kTogether, true, level, *joint_selector_});
-}
-
-/// A template lacks the index by which a term may select the first of its pods.
-bool NeedsReader::avoid_siblings(Value term, const std::string& path) {
-  const std::optional<PodSelector> selector = sibling_selector(header_, term, own_labels());
-  if (!selector) return false;
-  const auto tests_index = [](const auto& each) { return each.key.view().ends_with("-index"); };
-  const bool may_select_itself =
-      own_selector(term) ||
-      (header_.kind != "Pod" && std::any_of(selector->begin(), selector->end(), tests_index));
-  const Value key = term["topologyKey"];
-  const auto level = may_select_itself
-                         ? context_.asked_name(header_, key, path + ".topologyKey", key.text())
-                         : std::nullopt;
-  if (level)
-    needs_.sibling_rules.push_back({core::SiblingRule::Kind::kApart, true, *level, *selector});
-  return level.has_value();
-}
-
-/// Returns false if the term is only about other pods.
-bool NeedsReader::take_term(Value term, const std::string& path, bool repels) {
-  const std::string_view label = term["topologyKey"].text();
-  const std::optional<std::string> selector = own_selector(term);
-  if (repels && !label.empty() && label != topology::hostname_label().view())
-    return avoid_siblings(term, path);
-  if (!selector || label.empty()) return false;
-  if (repels) {
-    needs_.repels = true;
-    needs_.locks.set(topology::anti_affinity_lock(*selector), 1);
-    return true;
+  for (Value each = list.first(); each; each = each.next()) {
+    std::optional<WrittenTerm> read =
+        read_term(each, item(path + "." + kHardTerms, number++), true);
+    if (!read) continue;
+    if (read->term.needs_namespace_labels)
+      needs_.spreading_fault = {ErrorCode::kConflict,
+                                "spec.affinity." + key + kNamespaceLabelsRefusal,
+                                context_.where(header_, each["namespaceSelector"], "")};
+    terms.push_back(*std::move(read));
   }
-  const auto level =
-      context_.asked_name(header_, term["topologyKey"], path + ".topologyKey", label);
-  if (level) needs_.together.push_back(*level);
-  // A label that the template lacks comes from the controller, which sets it for each group.
-  for (Value key = term["matchLabelKeys"].first(); key; key = key.next())
-    has_own_peers_ = has_own_peers_ || (header_.kind != "Pod" && !own_label(key.text()));
-  if (needs_.peers.find(*selector) == std::string::npos) needs_.peers += *selector;
-  if (has_own_peers_) needs_.peers.clear();
-  const std::optional<PodSelector> peers = sibling_selector(header_, term, own_labels());
-  if (!peers) joint_selector_.reset();
-  if (peers && joint_selector_)
-    joint_selector_->insert(joint_selector_->end(), peers->begin(), peers->end());
-  return level.has_value();
+  return terms;
+}
+
+/// Returns false if a term gives no preferred level.
+bool NeedsReader::read_preferred_affinity() {
+  const Value list = pod_.spec["affinity"]["podAffinity"][kSoftTerms];
+  if (list.size() == 0) return true;
+  const std::string path = pod_.spec_path + ".affinity.podAffinity";
+  if (!context_.few_enough(header_, list, kSoftTerms, path)) return true;
+  for (Value each = list.first(); each; each = each.next()) {
+    const Value term = each["podAffinityTerm"], label = term["topologyKey"];
+    if (label.text().empty() || !own_selector(term)) continue;
+    if (const auto level = context_.asked_name(header_, label, path, label.text()))
+      needs_.near.push_back(*level);
+  }
+  return needs_.near.size() == list.size();
+}
+
+void NeedsReader::read_affinity() {
+  needs_.other_affinity = !read_preferred_affinity();
+  const std::vector<WrittenTerm> all = required_terms("podAffinity");
+  std::vector<PodTerm> terms;
+  bool has_other_peers = true;
+  for (const WrittenTerm& each : all) {
+    terms.push_back(each.term);
+    if (own_selector(each.written)) needs_.together.push_back(each.level);
+    // A label that the template lacks comes from the controller, which sets it for each group.
+    for (Value key = each.written["matchLabelKeys"].first(); key; key = key.next())
+      has_other_peers = has_other_peers && (header_.kind == "Pod" || own_label(key.text()));
+  }
+  const bool selects_itself = needs_.together.size() == all.size();
+  if (selects_itself && !has_other_peers) return;
+  terms = joint_terms(std::move(terms));
+  for (std::size_t i = 0; i < all.size(); ++i)
+    add_rule(selects_itself ? RuleKind::kTogether : RuleKind::kBeside, all[i].level, terms[i]);
+}
+
+void NeedsReader::read_anti_affinity() {
+  needs_.other_anti_affinity = pod_.spec["affinity"]["podAntiAffinity"][kSoftTerms].size() > 0;
+  for (const WrittenTerm& each : required_terms("podAntiAffinity")) {
+    if (lock_host(each)) {
+      add_rule(RuleKind::kLocked, each.level, each.term);
+    } else if (is_exclusive_term(each.written)) {
+      needs_.other_anti_affinity = true;
+    } else {
+      add_rule(RuleKind::kApart, each.level, each.term);
+    }
+  }
+}
+
+/// One pod on each node meets any skew over hostnames.
+void NeedsReader::read_spread_constraints() {
+  constexpr const char* kField = "topologySpreadConstraints";
+  const Value list = pod_.spec[kField];
+  if (list.size() == 0 || !context_.few_enough(header_, list, kField, pod_.spec_path)) return;
+  std::size_t number = 0;
+  for (Value each = list.first(); each; each = each.next()) {
+    const bool must_hold = each["whenUnsatisfiable"].text() == "DoNotSchedule";
+    const auto read = read_term(each, item(pod_.spec_path + "." + kField, number++), must_hold);
+    if (must_hold && read && lock_host(*read)) continue;
+    const auto rule = read ? spread_rule(each, read->term, read->level) : std::nullopt;
+    if (rule) needs_.sibling_rules.push_back(*rule);
+    needs_.other_spread = needs_.other_spread || !rule;
+  }
+}
+
+/// Returns false unless the term is by host, and selects the pod itself.
+bool NeedsReader::lock_host(const WrittenTerm& each) {
+  const std::optional<std::string> selector =
+      each.level == topology::hostname_label() ? own_selector(each.written) : std::nullopt;
+  if (!selector) return false;
+  needs_.locks.set(topology::anti_affinity_lock(*selector), 1);
+  return true;
 }
 
 /// A text that is equal for terms that select the same pods. Nothing if the term does not select
@@ -245,7 +292,8 @@ std::optional<std::string> NeedsReader::own_label(std::string_view key) const {
 
 std::string PodNeeds::key() const {
   if (empty()) return {};
-  std::string text = "/" + compute_domain + "," + peers;
+  std::string text = "/" + compute_domain + ",";
+  for (const std::string& claim : volume_claims) text.append("v").append(claim) += ',';
   for (const ClaimName& claim : claims)
     text.append(claim.of_template ? "t" : "c").append(claim.name) += ',';
   for (const topology::Amount& lock : locks) text.append(lock.resource.view()) += ',';
@@ -255,6 +303,7 @@ std::string PodNeeds::key() const {
   for (const core::SiblingRule& rule : sibling_rules) text += core::rule_key(rule);
   if (spreading_fault) text += spreading_fault->text();
   if (other_spread) text += '~';
+  if (may_create_claims) text += '^';
   return text + (other_affinity ? '+' : '-') + (other_anti_affinity ? '+' : '-');
 }
 

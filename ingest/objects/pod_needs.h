@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // PodNeeds: what a pod needs of its node and its neighbours besides the requests of its containers:
-// resource claims, host ports, and required affinity or anti-affinity to pods like itself.
+// resource claims, volume claims, host ports, and pod affinity and anti-affinity.
 //
 // Read with a pod and kept until objects are linked (ingest/link/claims.h), because the objects
 // that a claim names may come later in the input.
@@ -48,16 +48,17 @@ struct ClaimName {
 
 struct PodNeeds {
   std::vector<ClaimName> claims;
+  std::vector<std::string> volume_claims;  // A Pod has these in PodObject instead.
   std::string compute_domain;              // whose channel a controller will add to the claims
   topology::Amounts locks;                 // of host ports and of anti-affinity by hostname
   std::vector<topology::Symbol> together;  // node labels of required affinity
-  std::string peers;  // It stands for those of their selectors that reach other namespaces.
-  std::vector<topology::Symbol> near;        // node labels of preferred affinity
-  std::vector<topology::Symbol> features;    // The node must have these labels (node_features.h).
-  bool binds_ports = false, repels = false;  // where the locks come from
+  std::vector<topology::Symbol> near;      // node labels of preferred affinity
+  std::vector<topology::Symbol> features;  // The node must have these labels (node_features.h).
+  bool binds_ports = false;
+  bool may_create_claims = false;  // Its controller creates volume claims once the job runs.
   std::vector<core::SiblingRule> sibling_rules;  // A selector of shares may still be empty.
   std::optional<Error> spreading_fault;          // A required rule cannot be read.
-  // The pod has terms or constraints that are none of these.
+  // The pod has preferred terms or constraints that are none of these.
   bool other_affinity = false, other_anti_affinity = false, other_spread = false;
 
   bool has_rule(core::SiblingRule::Kind kind) const {
@@ -66,9 +67,9 @@ struct PodNeeds {
   }
 
   bool empty() const {
-    return claims.empty() && compute_domain.empty() && locks.empty() && together.empty() &&
-           near.empty() && features.empty() && sibling_rules.empty() && !spreading_fault &&
-           !other_affinity && !other_anti_affinity && !other_spread;
+    return claims.empty() && volume_claims.empty() && compute_domain.empty() && locks.empty() &&
+           together.empty() && near.empty() && features.empty() && sibling_rules.empty() &&
+           !spreading_fault && !other_affinity && !other_anti_affinity && !other_spread;
   }
 
   /// Equal for equal needs. Empty if there are none.

@@ -18,8 +18,11 @@ constexpr std::string_view kKueuePrefix = "kueue.x-k8s.io/";
 /// What placement does not look at, as phrases for a warning.
 std::vector<std::string> not_honoured(reader::Value spec, const PodNeeds& needs) {
   std::vector<std::string> phrases;
-  if (needs.other_affinity || !needs.together.empty()) phrases.emplace_back(kAffinityPhrase);
-  if (needs.other_anti_affinity || needs.repels || needs.has_rule(core::SiblingRule::Kind::kApart))
+  if (needs.other_affinity || !needs.together.empty() ||
+      needs.has_rule(core::SiblingRule::Kind::kBeside))
+    phrases.emplace_back(kAffinityPhrase);
+  if (needs.other_anti_affinity || needs.has_rule(core::SiblingRule::Kind::kLocked) ||
+      needs.has_rule(core::SiblingRule::Kind::kApart))
     phrases.emplace_back(kAntiAffinityPhrase);
   if (needs.spreading_fault || needs.has_rule(core::SiblingRule::Kind::kShare))
     phrases.emplace_back(kSpreadingPhrase);

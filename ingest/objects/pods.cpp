@@ -36,7 +36,7 @@ std::shared_ptr<const core::PodCharge> read_charge(const ObjectHeader& header) {
   return std::make_shared<core::PodCharge>(std::move(charge));
 }
 
-/// Returns null if the pod has no claim and no lock.
+/// Returns null if the pod has no claim, no lock and no anti-affinity.
 std::shared_ptr<const PodNeeds> read_held_needs(ReadContext& context, const ObjectHeader& header,
                                                 reader::Value root) {
   const std::size_t errors = context.error_count();
@@ -45,7 +45,9 @@ std::shared_ptr<const PodNeeds> read_held_needs(ReadContext& context, const Obje
   context.errors.resize(errors);  // the API server has accepted the pod, and it uses its node
   const reader::Value of_containers =
       root["status"]["extendedResourceClaimStatus"]["resourceClaimName"];
-  if (needs.claims.empty() && needs.locks.empty() && !of_containers) return nullptr;
+  if (needs.claims.empty() && needs.locks.empty() && !of_containers &&
+      !needs.has_rule(core::SiblingRule::Kind::kApart))
+    return nullptr;
   reader::Value written = root["spec"]["resourceClaims"].first();
   for (ClaimName& claim : needs.claims) {
     for (auto each = root["status"]["resourceClaimStatuses"].first(); each; each = each.next()) {
@@ -104,6 +106,8 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
     }
   }
   pod.header = header;
+  if (!pod.ended && !context.expects_pods)
+    pod.volume_claims = volume_claims(root["metadata"], spec, false);
   if (!pod.ended && context.room_for_pod_texts > 0) {
     pod.text = kept_text(root);
     context.room_for_pod_texts -= static_cast<std::int64_t>(pod.text->node_count());

@@ -22,6 +22,7 @@
 #include "ingest/devices/catalog.h"
 #include "ingest/fields/field_reader.h"
 #include "ingest/objects/pod_resources.h"
+#include "ingest/objects/volumes.h"
 #include "model/inventory.h"
 #include "topology/named_levels.h"
 #include "topology/text/nearest.h"
@@ -55,7 +56,7 @@ struct PodObject {
   bool managed = false;   // Tessera schedules it in a Kubernetes cluster
   bool released = false;  // It is managed and has a node, which the rules of kinds do not see.
   std::string priority_class;
-  std::vector<std::string> gates;
+  std::vector<std::string> gates, volume_claims;
   std::vector<std::pair<std::string, std::string>> node_selector;
   /// Of a pod that waits, or is of a pod group of Kueue: all that it asks for.
   std::shared_ptr<const PodSetReading> asked;
@@ -165,6 +166,8 @@ class ReadContext : public FieldReader {
   std::vector<LimitRangeObject> limit_ranges;
   std::vector<RuntimeClassObject> runtime_classes;
   std::vector<ClaimObject> claims;  // by key(), once everything is read
+  std::vector<VolumeObject> volume_objects;
+  std::shared_ptr<const VolumeIndex> volumes;  // It is null if there are no such objects.
   std::vector<SliceObject> slices;
   std::vector<TaintRuleObject> taint_rules;
   std::vector<DeviceClassObject> device_classes;

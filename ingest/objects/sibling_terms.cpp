@@ -19,15 +19,12 @@ using reader::Value;
 using topology::AskedText;
 using topology::LabelOperator;
 
-std::optional<LabelOperator> selector_operator(std::string_view name) {
-  if (name == "In") return LabelOperator::kIn;
-  if (name == "NotIn") return LabelOperator::kNotIn;
-  if (name == "Exists") return LabelOperator::kExists;
-  if (name == "DoesNotExist") return LabelOperator::kDoesNotExist;
-  return std::nullopt;
+/// All pods meet this. A rule never counts the pods of its own gang.
+topology::LabelRequirement any_other_gang() {
+  return {AskedText(core::kGangKey), LabelOperator::kNotIn, {}};
 }
 
-bool is_too_large(const PodSelector& selector) {
+bool is_too_large(const Requirements& selector) {
   std::size_t entries = selector.size();
   for (const topology::LabelRequirement& each : selector) entries += each.values.size();
   return entries > kMostSelectorEntries;
@@ -51,7 +48,7 @@ class SpreadingReader {
     const Json& rules = at(all, "rules");
     if (!rules.is_array() || rules.empty() || rules.size() > 2)
       refuse("rules", "must be a list of one or two rules");
-    const PodSelector selector = selector_of(at(all, "workloadLabelSelectors"));
+    const Requirements selector = selector_of(at(all, "workloadLabelSelectors"));
     std::vector<SiblingRule> read;
     for (const Json& each : rules) {
       const std::string path = item("rules", read.size());
@@ -114,10 +111,10 @@ class SpreadingReader {
     return rule;
   }
 
-  static PodSelector selector_of(const Json& list) {
+  static Requirements selector_of(const Json& list) {
     const std::string name = "workloadLabelSelectors";
     if (!list.is_null() && !list.is_array()) refuse(name, "must be a list of label requirements");
-    PodSelector selector;
+    Requirements selector;
     for (const Json& each : list)
       selector.push_back(requirement_of(each, item(name, selector.size())));
     if (is_too_large(selector))
@@ -146,67 +143,46 @@ class SpreadingReader {
 
 }  // namespace
 
-std::optional<PodSelector> sibling_selector(const ObjectHeader& header, Value term,
-                                            const OwnLabel& own_label) {
-  const Value written = term["labelSelector"], namespaces = term["namespaces"];
-  const bool is_of_own_namespace =
-      !term["namespaceSelector"].is(reader::Type::kMap) &&
-      (namespaces.size() == 0 ||
-       (namespaces.size() == 1 && namespaces.first().text() == header.namespace_name));
-  if (!written.is(reader::Type::kMap) || !is_of_own_namespace ||
-      term["mismatchLabelKeys"].size() > 0)
-    return std::nullopt;
-  PodSelector selector;
-  for (Value each = written["matchLabels"].first(); each; each = each.next())
-    selector.push_back(core::label_is(each.key(), each.text()));
-  for (Value each = written["matchExpressions"].first(); each; each = each.next()) {
-    const std::optional<LabelOperator> op = selector_operator(each["operator"].text());
-    if (!op) return std::nullopt;
-    selector.push_back({AskedText(each["key"].text()), *op, {}});
-    for (Value value = each["values"].first(); value; value = value.next())
-      selector.back().values.emplace_back(value.text());
-  }
-  for (Value key = term["matchLabelKeys"].first(); key; key = key.next()) {
-    if (const std::optional<std::string> own = own_label(key.text()))
-      selector.push_back(core::label_is(key.text(), *own));
-  }
-  const auto is_reserved = [](const auto& each) { return each.key.view().starts_with('@'); };
-  if (is_too_large(selector) || std::any_of(selector.begin(), selector.end(), is_reserved))
-    return std::nullopt;
-  return selector;
+SiblingRule rule_of_term(SiblingRule::Kind kind, topology::Symbol level, const PodTerm& term,
+                         const std::string& namespace_name) {
+  const Requirements of_no_pod{{AskedText(core::kGangKey), LabelOperator::kIn, {}}};
+  SiblingRule rule{kind, true, level, term.selector.requirements().value_or(of_no_pod)};
+  if (term.spares_own_gang) rule.selector.push_back(any_other_gang());
+  if (term.namespaces.empty()) rule.namespaces.emplace_back(core::kAllNamespaces);
+  if (term.namespaces != std::set{namespace_name}) rule.namespaces.append_range(term.namespaces);
+  return rule;
 }
 
-bool read_spread_constraints(FieldReader& context, const ObjectHeader& header,
-                             const WrittenPod& pod, const OwnLabel& own_label,
-                             std::vector<SiblingRule>& rules) {
-  constexpr const char* kField = "topologySpreadConstraints";
-  const Value list = pod.spec[kField];
-  if (list.size() == 0 || !context.few_enough(header, list, kField, pod.spec_path)) return true;
-  bool has_all = true;
-  std::size_t number = 0;
-  for (Value each = list.first(); each; each = each.next()) {
-    const std::string path = item(pod.spec_path + "." + kField, number++);
-    const std::string_view key = each["topologyKey"].text(),
-                           mode = each["whenUnsatisfiable"].text();
-    const std::optional<PodSelector> selector = sibling_selector(header, each, own_label);
-    SiblingRule rule{SiblingRule::Kind::kSkew, mode != "ScheduleAnyway"};
-    rule.max_skew = std::min<std::int64_t>(each["maxSkew"].integer().value_or(0), INT32_MAX);
-    const auto level =
-        selector && is_label_key(key) && rule.max_skew > 0
-            ? context.asked_name(header, each["topologyKey"], path + ".topologyKey", key)
-            : std::nullopt;
-    if (!level || !selector) {
-      has_all = false;
-      continue;
-    }
-    rule.level = *level;
-    rule.selector = *selector;
-    rule.min_domains = each["minDomains"].integer().value_or(0);
-    rule.honors_affinity = each["nodeAffinityPolicy"].text() != "Ignore";
-    rule.honors_taints = each["nodeTaintsPolicy"].text() == "Honor";
-    rules.push_back(std::move(rule));
-  }
-  return has_all;
+bool spares_own_gang(const SiblingRule& rule) {
+  return std::ranges::contains(rule.selector, any_other_gang());
+}
+
+std::string selector_fault(Value written, const PodTerm& term) {
+  const std::optional<Requirements>& all = term.selector.requirements();
+  if (!all)
+    return written["labelSelector"].is(reader::Type::kMap)
+               ? "Invalid value: an operator must be In, NotIn, Exists or DoesNotExist"
+               : "";
+  if (std::ranges::any_of(*all, [](const auto& each) { return each.key.view().starts_with('@'); }))
+    return "Invalid value: a key must be that of a label";
+  return is_too_large(*all) ? "Too many: a selector has at most " +
+                                  std::to_string(kMostSelectorEntries) + " keys and values together"
+                            : "";
+}
+
+std::optional<SiblingRule> spread_rule(Value constraint, const PodTerm& term,
+                                       topology::Symbol level) {
+  const std::optional<Requirements>& selector = term.selector.requirements();
+  const std::int64_t skew = constraint["maxSkew"].integer().value_or(0);
+  if (!selector || skew <= 0) return std::nullopt;
+  return SiblingRule{.kind = SiblingRule::Kind::kSkew,
+                     .is_required = constraint["whenUnsatisfiable"].text() != "ScheduleAnyway",
+                     .level = level,
+                     .selector = *selector,
+                     .max_skew = std::min<std::int64_t>(skew, INT32_MAX),
+                     .min_domains = constraint["minDomains"].integer().value_or(0),
+                     .honors_affinity = constraint["nodeAffinityPolicy"].text() != "Ignore",
+                     .honors_taints = constraint["nodeTaintsPolicy"].text() == "Honor"};
 }
 
 std::optional<Error> read_spreading_annotation(FieldReader& context, const ObjectHeader& header,
@@ -224,28 +200,6 @@ std::optional<Error> read_spreading_annotation(FieldReader& context, const Objec
   } catch (SpreadingReader::Fault& fault) {
     return Error{ErrorCode::kConflict, std::move(fault.message),
                  context.where(header, written, field)};
-  }
-  return std::nullopt;
-}
-
-std::optional<Error> oversized_selector(FieldReader& context, const ObjectHeader& header,
-                                        const WrittenPod& pod) {
-  std::size_t number = 0;
-  for (Value each = pod.spec["topologySpreadConstraints"].first(); each;
-       each = each.next(), ++number) {
-    const Value selector = each["labelSelector"];
-    std::size_t entries =
-        2 * std::size_t{selector["matchLabels"].size() + each["matchLabelKeys"].size()};
-    for (Value rule = selector["matchExpressions"].first(); rule; rule = rule.next())
-      entries += 1 + rule["values"].size();
-    if (entries <= kMostSelectorEntries || each["whenUnsatisfiable"].text() == "ScheduleAnyway")
-      continue;
-    return Error{ErrorCode::kConflict,
-                 "Too many: a selector has at most " + std::to_string(kMostSelectorEntries) +
-                     " keys and values together",
-                 context.where(header, selector,
-                               item(pod.spec_path + ".topologySpreadConstraints", number) +
-                                   ".labelSelector")};
   }
   return std::nullopt;
 }

@@ -6,9 +6,8 @@
 // (ingest/link/sibling_rules.h).
 #pragma once
 
-#include <functional>
-
 #include "ingest/fields/field_reader.h"
+#include "ingest/objects/pod_terms.h"
 #include "ingest/objects/written_pod.h"
 #include "model/sibling_rule.h"
 
@@ -17,26 +16,21 @@ namespace tessera::ingest {
 /// A selector has at most so many keys and values together.
 inline constexpr std::size_t kMostSelectorEntries = 256;
 
-using PodSelector = std::vector<topology::LabelRequirement>;
-/// Returns the value that a label of the pod has or will have.
-using OwnLabel = std::function<std::optional<std::string>(std::string_view key)>;
+/// Returns the required rule for a term of a pod in that namespace. Its selector is one that no pod
+/// meets if that of the term is absent.
+core::SiblingRule rule_of_term(core::SiblingRule::Kind kind, topology::Symbol level,
+                               const PodTerm& term, const std::string& namespace_name);
+/// Returns true if the rule of a term selects no pod of its own gang, whatever their labels are.
+bool spares_own_gang(const core::SiblingRule& rule);
+/// Returns why a rule cannot have the selector of this term, or an empty text.
+std::string selector_fault(reader::Value written, const PodTerm& term);
 
-/// Reads the labelSelector and matchLabelKeys of a term or constraint. Returns nothing unless it
-/// selects pods of the pod's own namespace in a way that a SiblingRule can.
-std::optional<PodSelector> sibling_selector(const ObjectHeader& header, reader::Value term,
-                                            const OwnLabel& own_label);
-
-/// Adds the constraints to `rules`. Returns false if some constraint can be no such rule.
-bool read_spread_constraints(FieldReader& context, const ObjectHeader& header,
-                             const WrittenPod& pod, const OwnLabel& own_label,
-                             std::vector<core::SiblingRule>& rules);
+/// Returns the rule of a topology spread constraint, or nothing if it is incomplete.
+std::optional<core::SiblingRule> spread_rule(reader::Value constraint, const PodTerm& term,
+                                             topology::Symbol level);
 /// Adds the rules of the annotation to `rules`, or returns what is wrong with it.
 std::optional<Error> read_spreading_annotation(FieldReader& context, const ObjectHeader& header,
                                                const WrittenPod& pod,
                                                std::vector<core::SiblingRule>& rules);
-
-/// Returns the fault of a spread constraint with `DoNotSchedule` whose selector exceeds the limit.
-std::optional<Error> oversized_selector(FieldReader& context, const ObjectHeader& header,
-                                        const WrittenPod& pod);
 
 }  // namespace tessera::ingest

@@ -113,6 +113,21 @@ inline constexpr auto kFields<SiblingLabels> = fields<SiblingLabels>(
     field("roles", &SiblingLabels::roles));
 
 template <>
+inline constexpr std::array<std::string_view, 8> kNames<SiblingRule::Kind> = {
+    "Share", "Skew", "Apart", "Together", "Beside", "Locked", "Alone", "Repelled"};
+static_assert(kNames<SiblingRule::Kind>.size() == values_up_to(SiblingRule::Kind::kRepelled));
+
+template <>
+inline constexpr auto kFields<SiblingRule> = fields<SiblingRule>(
+    field("expectedGpus", &SiblingRule::expected_gpus),
+    field("honorsAffinity", &SiblingRule::honors_affinity, true),
+    field("honorsTaints", &SiblingRule::honors_taints), field("kind", &SiblingRule::kind),
+    field("level", &SiblingRule::level), field("maxSkew", &SiblingRule::max_skew),
+    field("minDomains", &SiblingRule::min_domains), field("namespaces", &SiblingRule::namespaces),
+    field("podSets", &SiblingRule::pod_sets), field("required", &SiblingRule::is_required, true),
+    field("selector", &SiblingRule::selector), field("share", &SiblingRule::share));
+
+template <>
 inline constexpr auto kFields<PodRecord> = fields<PodRecord>(
     field("charge", &PodRecord::charge),
     field("exclusiveInAllNamespaces", &PodRecord::exclusive_in_all_namespaces),
@@ -120,7 +135,7 @@ inline constexpr auto kFields<PodRecord> = fields<PodRecord>(
     field("labels", &PodRecord::labels), field("name", &PodRecord::name),
     field("namespace", &PodRecord::namespace_name), field("node", &PodRecord::node),
     field("owner", &PodRecord::owner), field("request", &PodRecord::request),
-    field("tasAnnotated", &PodRecord::tas_annotated), field("terminating", &PodRecord::terminating),
-    field("workload", &PodRecord::workload));
+    field("rules", &PodRecord::rules), field("tasAnnotated", &PodRecord::tas_annotated),
+    field("terminating", &PodRecord::terminating), field("workload", &PodRecord::workload));
 
 }  // namespace tessera::core

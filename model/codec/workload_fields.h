@@ -197,21 +197,6 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("unreadySince", &WorkloadStatus::unready_since, INT64_MIN));
 
 template <>
-inline constexpr std::array<std::string_view, 4> kNames<SiblingRule::Kind> = {"Share", "Skew",
-                                                                              "Apart", "Together"};
-static_assert(kNames<SiblingRule::Kind>.size() == values_up_to(SiblingRule::Kind::kTogether));
-
-template <>
-inline constexpr auto kFields<SiblingRule> = fields<SiblingRule>(
-    field("expectedGpus", &SiblingRule::expected_gpus),
-    field("honorsAffinity", &SiblingRule::honors_affinity, true),
-    field("honorsTaints", &SiblingRule::honors_taints), field("kind", &SiblingRule::kind),
-    field("level", &SiblingRule::level), field("maxSkew", &SiblingRule::max_skew),
-    field("minDomains", &SiblingRule::min_domains), field("podSets", &SiblingRule::pod_sets),
-    field("required", &SiblingRule::is_required, true), field("selector", &SiblingRule::selector),
-    field("share", &SiblingRule::share));
-
-template <>
 inline constexpr auto kFields<Replica> = fields<Replica>(field("podSets", &Replica::pod_sets),
                                                          field("slice", &Replica::slice));
 

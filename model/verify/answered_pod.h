@@ -20,7 +20,7 @@ struct AnsweredPod {
 
 struct BrokenRule {
   std::string rule;     // Capacity, Node, Filter, Twice, Minimum, Required, Slice, Unit, Exclusive,
-                        // Spread
+                        // Spread, Siblings, Invalid
   std::string subject;  // "ns/name", "ns/name group a/b", a node
   std::string message;  // one sentence
 };

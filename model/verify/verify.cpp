@@ -8,6 +8,7 @@
 
 #include "model/verify/exclusive_rule.h"
 #include "model/verify/gang_rules.h"
+#include "model/verify/sibling_rules.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::core {
@@ -33,8 +34,8 @@ class Verifier {
     check_capacity();
     check_distinct_nodes();
     check_gangs();
-    for (BrokenRule& each : check_exclusive(inventory_, nodes_, placed_, held_))
-      broken_.push_back(std::move(each));
+    broken_.append_range(check_exclusive(inventory_, nodes_, placed_, held_));
+    broken_.append_range(check_sibling_rules(inventory_, nodes_, placed_, held_));
     std::sort(broken_.begin(), broken_.end(), [](const BrokenRule& a, const BrokenRule& b) {
       return std::tie(a.subject, a.rule, a.message) < std::tie(b.subject, b.rule, b.message);
     });
@@ -146,12 +147,14 @@ class Verifier {
         std::find_if(workload.gang.pod_sets.begin(), workload.gang.pod_sets.end(),
                      [&](const solver::PodSet& each) { return each.name == assignment.name; });
     if (pod_set == workload.gang.pod_sets.end()) return;
+    std::int64_t rank = 0;
     for (const DomainList::Domain domain : assignment.domains) {
       const std::string node(node_of_host(domain.values.back()));
       if (!has_pods) use(node, pod_set->request, domain.pods);
-      held_.push_back({static_cast<std::size_t>(&workload - inventory_.workloads.data()),
-                       static_cast<std::size_t>(pod_set - workload.gang.pod_sets.begin()), 0,
-                       node});
+      for (const std::int64_t end = rank + domain.pods; rank < end; ++rank)
+        held_.push_back({static_cast<std::size_t>(&workload - inventory_.workloads.data()),
+                         static_cast<std::size_t>(pod_set - workload.gang.pod_sets.begin()), rank,
+                         node});
     }
   }
 
@@ -173,6 +176,8 @@ class Verifier {
     }
     for (const auto& [position, pods] : by_gang) {
       const Workload& workload = inventory_.workloads[position];
+      if (!workload.invalid.empty())
+        broken("Invalid", workload.key(), "cannot be placed: " + workload.invalid[0].message);
       const GangPlaces places(workload, pods, nodes_, inventory_.topologies);
       std::vector<BrokenRule> found =
           workload.gang.is_tree() ? check_tree(places) : check_flat(places);

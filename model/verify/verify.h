@@ -3,8 +3,9 @@
 //
 // Called by `tessera verify` and by tests. Shares no code with the solver, the books or the engine:
 // it reads nodes, topologies, pods and gangs, and counts for itself. Pure. Checks capacity, node
-// filters, all or nothing, minima, required levels, slices, leaders, exclusive domains and spread.
-// Does not check quota, nor whether a refused gang could have been placed, nor preferred levels.
+// filters, all or nothing, minima, required levels, slices, leaders, exclusive domains, spread and
+// the rules about siblings. Does not check quota, nor whether a refused gang could have been
+// placed, nor preferred levels.
 #pragma once
 
 #include <vector>

@@ -32,7 +32,10 @@ struct ApiKind {
            built_in;
   }
   bool is_of_devices() const { return group == "resource.k8s.io"; }
-  bool is_of_users() const { return part == Part::kMember || is_claim(); }
+  bool is_of_volumes() const { return built_in && ingest::is_volume_kind(kind); }
+  bool is_of_users() const {
+    return part == Part::kMember || is_claim() || (is_of_volumes() && reader.namespaced);
+  }
   bool takes(std::string_view version) const;
   std::string api_version(const std::string& version) const {
     return group.empty() ? version : group + "/" + version;

@@ -106,6 +106,15 @@ void ClusterObjects::mark_claims() {
     stale_.claims.push_back(claim_tie(each.namespace_name, each.name));
 }
 
+/// Takes the name of a PersistentVolume or of a StorageClass.
+void ClusterObjects::mark_claims_of(const std::string& name) {
+  for (const ingest::VolumeObject& each : read_.volume_objects) {
+    const auto& [kind, namespace_name, claim] = each.key;
+    if (each.volume == name || each.storage_class == name)
+      stale_.claims.push_back(claim_tie(namespace_name, claim));
+  }
+}
+
 void ClusterObjects::set_node(topology::Symbol name, NodePtr record) {
   if (record) has_room_for(*record);
   changed_nodes_.insert_or_assign(changed_nodes_.end(), name, std::move(record));
@@ -225,6 +234,9 @@ void ClusterObjects::set_definition(const Object& object, bool deleted) {
     add_api_kind(document->group, document->kind, document->version);
   redefines_ = true;
   if (of_claims) return;
+  if (kind.kind == ingest::kVolumeClaimKind)
+    return stale_.claims.push_back(claim_tie(object.namespace_name, object.name));
+  if (object.kind->is_of_volumes()) return mark_claims_of(object.name);
   has_new_rules_ = has_new_rules_ || kind.kind == "ResourceInterface" ||
                    ingest::find_workload_kind(object.kind->group, object.kind->kind) != nullptr;
   if (!unreadable_.empty() && defines_queues(*object.kind)) stale_.all = true;

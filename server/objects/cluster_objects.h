@@ -99,6 +99,7 @@ class ClusterObjects {
  private:
   bool is_default_class(const std::string& name) const;
 
+  void mark_claims_of(const std::string& name);
   bool set_devices(const Object& object, bool deleted);
   void settle_devices();
   NodePtr with_devices(topology::Symbol name, NodePtr bare);

@@ -310,7 +310,14 @@ Probe FamilyReader::probe_member(const Object& object, bool check, const Object*
   }
   out.ready = read.ready;
   if (object.kind->is_pod()) out.pod_group = ingest::named_pod_group(read.header);
+  const auto want_volumes = [&](const std::vector<std::string>& claims) {
+    for (const std::string& claim : claims) {
+      if (!context_.expects_pods) out.ties.push_back(claim_tie(object.namespace_name, claim));
+    }
+  };
+  if (!context_.pods.empty()) want_volumes(context_.pods[0].volume_claims);
   const auto want_claims = [&](const ingest::PodNeeds& needs) {
+    want_volumes(needs.volume_claims);
     for (const ingest::ClaimName& claim : needs.claims) {
       out.ties.push_back(claim_tie(object.namespace_name, claim.name));
       if (!claim.generated.empty())

@@ -130,23 +130,11 @@ TEST(CountedDevices, ATaintedOneIsAMatterOfHealthButCountersInUseAreNot) {
   EXPECT_THAT(table_of(rivals + holder, wanting(2)).out, ContainsRegex("Waits.*TopologyFit"));
 }
 
-TEST(CountedDevices, GetAWarningForListsAndForCountersOfTwoClasses) {
+TEST(CountedDevices, GetAWarningForLists) {
   const std::string list = slice("a", "{name: x, attributes: {links: {strings: [p, q]}}}");
   EXPECT_THAT(table_of(list, wanting(1, "'z' in device.attributes['d'].links")).err,
               HasSubstr("not honoured: a CEL term"));
   EXPECT_THAT(table_of(list, wanting(1)).err, testing::Not(HasSubstr("not honoured")));
-
-  const std::string uses = ", consumesCounters: [{counterSet: s, counters: {m: {value: 1}}}]}";
-  const std::string parts =
-      slice("a", "{name: x, attributes: {half: {bool: true}}" + uses + ", {name: y" + uses, 1,
-            "{name: s, counters: {m: {value: 1}}}");
-  const std::string halves =
-      object("DeviceClass", "half",
-             R"(spec: {selectors: [{cel: {expression: "has(device.attributes['d'].half) "}}]})");
-  EXPECT_THAT(table_of(parts + halves,
-                       "{devices: {requests: [{name: r, exactly: {deviceClassName: half}}]}}")
-                  .err,
-              HasSubstr("counters that DeviceClass half shares with another class"));
 }
 
 TEST(CountedDevices, AShareableOneLeavesOnlyItsNodeUncounted) {

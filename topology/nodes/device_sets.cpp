@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::string_view kNoPlugin = ".no-plugin.tessera.dev", kNoDomain = "resource/";
 
-constexpr std::string_view kWholeSuffix = "_all";
+constexpr std::string_view kWholeSuffix = "_all", kFractionSuffix = "_ppm", kCounters = "counters.";
 
 }  // namespace
 
@@ -27,12 +27,23 @@ Symbol device_set_resource(std::string_view device_class, std::uint64_t selector
 
 Symbol whole_set_resource(Symbol set) { return Symbol(set.str().append(kWholeSuffix)); }
 
+Symbol fraction_resource(Symbol set) { return Symbol(set.str().append(kFractionSuffix)); }
+
+Symbol counter_resource(std::string_view driver, std::string_view name) {
+  return device_set_resource(std::string(kCounters).append(name), stable_hash(driver) | 1U);
+}
+
 std::string resource_phrase(Symbol resource) {
   if (!is_device_set(resource)) return resource.str();
   std::string_view name = resource.view().substr(kDevicePrefix.size());
   if (is_whole_set(resource)) name.remove_suffix(kWholeSuffix.size());
+  const bool is_fraction = name.ends_with(kFractionSuffix);
+  if (is_fraction) name.remove_suffix(kFractionSuffix.size());
   const std::size_t end = name.find('_');
-  return std::string(end == std::string_view::npos ? "" : "selected ")
+  if (name.starts_with(kCounters))
+    return std::string("the shared counters ").append(name.substr(0, end).substr(kCounters.size()));
+  return std::string(is_fraction ? "millionths of " : "")
+      .append(end == std::string_view::npos ? "" : "selected ")
       .append("devices of class ")
       .append(name.substr(0, end));
 }

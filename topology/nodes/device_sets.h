@@ -18,6 +18,10 @@ inline constexpr std::string_view kCountersInUseLabel = "devices.tessera.dev/cou
 /// all devices takes this amount, and any other request takes 1 for each device.
 inline constexpr std::int64_t kWholeSet = 1'000'000;
 
+/// A device counts as so many of fraction_resource(). The pods that share a claim request equal
+/// parts of that.
+inline constexpr std::int64_t kPartsOfDevice = 1'000'000;
+
 inline bool is_device_set(Symbol resource) { return resource.view().starts_with(kDevicePrefix); }
 bool is_whole_set(Symbol resource);
 
@@ -25,6 +29,10 @@ bool is_whole_set(Symbol resource);
 /// a million names, and two sets can get the same one.
 Symbol device_set_resource(std::string_view device_class, std::uint64_t selectors);
 Symbol whole_set_resource(Symbol set);
+Symbol fraction_resource(Symbol set);
+/// This is the sum of a node's shared counters, or of the capacities of its shared devices, that
+/// have this name.
+Symbol counter_resource(std::string_view driver, std::string_view name);
 
 /// Returns a text such as "selected devices of class rdma.example.com" for a device set, and the
 /// name of any other resource.

@@ -6,6 +6,7 @@
 #include "actors/planner/evaluation/shared_domain.h"
 #include "model/siblings.h"
 #include "model/slots.h"
+#include "topology/text/stable_hash.h"
 #include "topology/text/wording.h"
 
 namespace tessera::core {
@@ -68,14 +69,42 @@ void confine(const Confinement& limits, Workload& workload) {
   for (const auto& [rule, domains] : limits) {
     const topology::AskedText key(rule->level);
     const bool needs_label = rule->kind == RuleKind::kShare || rule->kind == RuleKind::kSkew;
-    const topology::LabelRequirement listed{
-        key, rule->kind == RuleKind::kTogether ? kIn : kNotIn, {domains.begin(), domains.end()}};
+    topology::LabelRequirement listed{
+        key, rule->joins() ? kIn : kNotIn, {domains.begin(), domains.end()}};
+    const bool allows_none = domains.empty() && (rule->joins() || rule->kind == RuleKind::kAlone);
+    if (allows_none) listed = label_is(key.view(), "-");  // No label can have this value.
     for (solver::PodSet& pods : workload.gang.pod_sets) {
       if (!rule->binds(pods.name)) continue;
       if (needs_label) require_label({key, kExists, {}}, pods.filter);
-      if (!domains.empty()) require_label(listed, pods.filter);
+      if (!listed.values.empty()) require_label(listed, pods.filter);
     }
   }
+}
+
+std::vector<SiblingRule> repelling_rules(const PlanContext& context, const Workload& workload) {
+  std::vector<SiblingRule> rules;
+  const auto consider = [&](const SiblingRule& reverse) {
+    std::vector<std::string> pod_sets = repelled_pod_sets(reverse, workload);
+    if (pod_sets.empty()) return;
+    SiblingRule own = reverse;
+    own.pod_sets = std::move(pod_sets);
+    if (!std::ranges::contains(rules, own)) rules.push_back(std::move(own));
+  };
+  for (const SiblingRule* each : context.worlds->siblings().terms_about(workload)) consider(*each);
+  for (const PreemptionState* state :
+       std::array<const PreemptionState*, 2>{context.preemptions, context.planned}) {
+    if (state == nullptr) continue;
+    for (const auto& [gang, promised] : state->promises) {
+      for (const SiblingRule& rule : promised.workload->sibling_rules) {
+        if (rule.avoids()) consider(reversed(rule, promised.workload->namespace_name));
+      }
+    }
+  }
+  return rules;
+}
+
+bool is_confined(const PlanContext& context, const Workload& workload) {
+  return has_required_rule(workload) || !repelling_rules(context, workload).empty();
 }
 
 bool is_selected_node(const PlanContext& context, const PlanQueue& queue,
@@ -104,13 +133,21 @@ AllowedDomains::AllowedDomains(const PlanContext& context, const Workload& workl
       workload_(workload),
       queue_(queue),
       held_(held),
-      claim_rule_(rule_of_claim(context, workload)) {
+      claim_rule_(rule_of_claim(context, workload)),
+      repelling_(repelling_rules(context, workload)) {
   const auto add = [&](const SiblingRule& rule) {
     Counted& counted = rules_.emplace_back(Counted{&rule, count(rule), own_domains(rule)});
     counted.most = most_siblings(rule, counted.siblings);
   };
   if (claim_rule_) add(*claim_rule_);
   for (const SiblingRule& rule : workload.sibling_rules) add(rule);
+  for (const SiblingRule& rule : repelling_) add(rule);
+}
+
+std::uint64_t AllowedDomains::repelled_by() const {
+  std::uint64_t hash = 0;
+  for (const SiblingRule& rule : repelling_) hash += stable_hash(rule_key(rule));
+  return hash;
 }
 
 DomainCounts AllowedDomains::count(const SiblingRule& rule) const {
@@ -121,7 +158,7 @@ DomainCounts AllowedDomains::count(const SiblingRule& rule) const {
   DomainCounts counts =
       is_of_claim ? DomainCounts() : cache.siblings().counts(workload_.namespace_name, rule);
   const auto add = [&](const Workload& other, const Admission& admission, int sign) {
-    if (other.namespace_name == workload_.namespace_name)
+    if (reaches(rule, workload_.namespace_name, other.namespace_name))
       counts.add(rule, other, admission, node_of, sign);
   };
   for (const Admitted* each :
@@ -210,7 +247,11 @@ std::int64_t AllowedDomains::fewest_siblings(const SiblingRule& rule,
 
 void AllowedDomains::add_limit(const Counted& counted, std::int64_t most, Confinement& limits) {
   const SiblingRule& rule = *counted.rule;
-  const bool joins = rule.kind == RuleKind::kTogether;
+  const bool has_siblings = !counted.siblings.entries().empty();
+  if (rule.kind == RuleKind::kAlone) {
+    if (has_siblings && counted.own.empty()) limits.push_back({&rule});
+    return;
+  }
   DomainLimit limit{&rule, std::vector<Symbol>(counted.siblings.entries().size())};
   auto end = limit.domains.begin();
   for (const auto& [domain, count] : counted.siblings.entries()) {
@@ -219,10 +260,11 @@ void AllowedDomains::add_limit(const Counted& counted, std::int64_t most, Confin
   limit.domains.erase(end, limit.domains.end());
   if (!counted.own.empty())
     std::erase_if(limit.domains, [&](Symbol domain) { return counted.own.contains(domain); });
-  if (joins && !counted.siblings.entries().empty())
-    limit.domains.insert(limit.domains.end(), counted.own.begin(), counted.own.end());
-  const bool needs_label = rule.is_required && !joins && rule.kind != RuleKind::kApart;
-  if (!limit.domains.empty() || needs_label) limits.push_back(std::move(limit));
+  const bool must_join = rule.kind == RuleKind::kBeside || (rule.joins() && has_siblings);
+  if (must_join) limit.domains.insert(limit.domains.end(), counted.own.begin(), counted.own.end());
+  const bool needs_label =
+      rule.is_required && (rule.kind == RuleKind::kShare || rule.kind == RuleKind::kSkew);
+  if (!limit.domains.empty() || needs_label || must_join) limits.push_back(std::move(limit));
 }
 
 Confinement AllowedDomains::required() const {
@@ -279,8 +321,10 @@ void AllowedDomains::leave_room_for_siblings(const std::vector<Window>& windows)
 std::vector<SiblingCensus> AllowedDomains::census() const {
   std::vector<SiblingCensus> all;
   for (const Counted& each : rules_) {
-    const bool joins = each.rule->kind == RuleKind::kTogether;
-    if (joins && each.siblings.entries().empty()) continue;
+    const bool joins = each.rule->joins();
+    const bool spreads = each.rule->kind == RuleKind::kShare ||
+                         each.rule->kind == RuleKind::kSkew || each.rule->kind == RuleKind::kApart;
+    if (!spreads && each.siblings.entries().empty()) continue;
     SiblingCensus& census =
         all.emplace_back(SiblingCensus{rule_text(*each.rule), each.rule->is_required});
     for (const auto& [domain, count] : each.siblings.entries())
@@ -297,7 +341,7 @@ std::pair<Reason, std::string> AllowedDomains::obstacle() const {
   Reason reason = Reason::kTopologyFit;
   std::vector<std::string> parts;
   for (const auto& [rule, domains] : required()) {
-    const bool joins = rule->kind == RuleKind::kTogether;
+    const bool joins = rule->joins();
     if (!joins) reason = Reason::kSpread;
     std::vector<std::string> names;
     for (const Symbol domain : DomainNames(domains.begin(), domains.end())) {
@@ -305,8 +349,11 @@ std::pair<Reason, std::string> AllowedDomains::obstacle() const {
     }
     if (domains.size() > kMostNames)
       names.push_back("and " + std::to_string(domains.size() - kMostNames) + " more");
+    const char* without_domains = joins ? " selects no pod that has a node"
+                                  : rule->kind == RuleKind::kAlone ? " is in use"
+                                                                   : " needs nodes with that label";
     parts.push_back(rule_text(*rule) +
-                    (domains.empty() ? " needs nodes with that label"
+                    (domains.empty() ? without_domains
                                      : (joins ? " allows only " : " rules out ") + joined(names)));
   }
   return {reason, "no allowed domain has room: " + joined(parts, "; ")};

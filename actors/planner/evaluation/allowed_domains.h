@@ -15,7 +15,7 @@ namespace tessera::core {
 /// What one rule does to the pod sets that it binds.
 struct DomainLimit {
   const SiblingRule* rule = nullptr;
-  std::vector<Symbol> domains = {};  // These are closed. With kTogether, all others are.
+  std::vector<Symbol> domains = {};  // These are closed. If the rule joins(), all others are.
   friend bool operator==(const DomainLimit&, const DomainLimit&) = default;
 };
 /// It is valid as long as the AllowedDomains that has made it.
@@ -23,6 +23,11 @@ using Confinement = std::vector<DomainLimit>;
 
 /// Adds node affinity to the pod sets, so that every search keeps the limits.
 void confine(const Confinement& limits, Workload& workload);
+
+/// Returns a rule kRepelled for each anti-affinity of others that selects pods of the workload.
+std::vector<SiblingRule> repelling_rules(const PlanContext& context, const Workload& workload);
+/// Returns true if the domains that the workload may use depend on where others are.
+bool is_confined(const PlanContext& context, const Workload& workload);
 
 class AllowedDomains {
  public:
@@ -34,6 +39,8 @@ class AllowedDomains {
   AllowedDomains& operator=(const AllowedDomains&) = delete;
 
   bool has_rules() const { return !rules_.empty(); }
+  /// Returns Hope::repelled_by.
+  std::uint64_t repelled_by() const;
   Confinement required() const;
   /// Returns the confinements to try in turn. The first keeps all preferred rules, and the last is
   /// required().
@@ -66,6 +73,7 @@ class AllowedDomains {
   const PlanQueue& queue_;
   const Admission* held_;
   std::optional<SiblingRule> claim_rule_;  // It follows from Workload::claimed_domain.
+  std::vector<SiblingRule> repelling_;
   std::vector<Counted> rules_;
 };
 

@@ -4,7 +4,6 @@
 #include "actors/planner/evaluation/whole_replicas.h"
 #include "actors/queues/shape.h"
 #include "model/nvlink_domains.h"
-#include "model/siblings.h"
 
 namespace tessera::core {
 namespace {
@@ -123,7 +122,7 @@ void AsPlanned::choose_levels(const PlanQueue& queue, const PlanContext& context
 
 void AsPlanned::keep_required_rules(const PlanQueue& queue, const PlanContext& context,
                                     const Admission* held) {
-  if (has_required_rule(*given_))
+  if (is_confined(context, *given_))
     confine_to(AllowedDomains(context, *given_, queue, held).required());
 }
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "actors/fair_use/use_tracker.h"
+#include "actors/planner/evaluation/allowed_domains.h"
 #include "actors/preemption/shared_searches.h"
 #include "actors/queues/admission_checks.h"
-#include "model/siblings.h"
 #include "model/wants_more.h"
 
 namespace tessera::core {
@@ -44,7 +44,7 @@ bool lacks_unused_quota(const Attempt& attempt) {
 Hope hope_of(const Workload& workload, const PlanQueue& queue, const Attempt& attempt,
              const PlanContext& context) {
   Hope hope;
-  if (has_required_rule(workload)) {  // Any gang that starts or ends may be a sibling.
+  if (is_confined(context, workload)) {  // Any gang that starts or ends may be a sibling.
     hope = hope_of_growth(context);
     hope.placements = true;
     return hope;

@@ -20,7 +20,7 @@ std::int64_t pods_in(const Attempt& attempt) {
 std::optional<Attempt> place_quickly(const PlanContext& context, const Workload& workload,
                                      const PlanQueue& queue, const Confinement& limits) {
   const auto closing = std::find_if(limits.begin(), limits.end(), [](const DomainLimit& each) {
-    return each.rule->kind != SiblingRule::Kind::kTogether && !each.domains.empty();
+    return !each.rule->joins() && !each.domains.empty();
   });
   if (closing == limits.end()) return std::nullopt;
   ClusterCache& cache = *context.worlds;

@@ -10,7 +10,6 @@
 #include "actors/planner/evaluation/sharing.h"
 #include "actors/preemption/displacement.h"
 #include "actors/queues/shape.h"
-#include "model/siblings.h"
 
 namespace tessera::core {
 namespace {
@@ -257,7 +256,7 @@ std::shared_ptr<const ExpectedStart> Backfill::find(const Blocked& gang, Cells c
   Found& last = found_[future];
   const PlanQueue& queue = *context_->definitions->queues[gang.queue];
   std::string confined_shape =
-      has_required_rule(*gang.item.workload)
+      is_confined(*context_, *gang.item.workload)
           ? shape_of(*AsPlanned(*gang.item.workload, queue, *context_), queue)
           : "";
   const bool is_new = !last.start || gang.item.gang == kNoGang ||

@@ -11,7 +11,6 @@
 #include "actors/preemption/displacement.h"
 #include "actors/preemption/promises_aside.h"
 #include "actors/preemption/shared_searches.h"
-#include "model/siblings.h"
 #include "model/surplus.h"
 #include "solver/lowering/tree_members.h"
 
@@ -477,7 +476,7 @@ bool Preemptor::place_again(const Demand& demand, const Candidates& victims,
   for (std::size_t i = 0; own && i < victims.size(); ++i) {
     const Holder& holder = *victims[i]->holder;
     // The new places of the victims do not count as siblings yet.
-    if (has_required_rule(*holder.admitted.workload)) break;
+    if (is_confined(context_, *holder.admitted.workload)) break;
     const PlanQueue& queue =
         *context_.definitions->queue_of_node[static_cast<std::size_t>(holder.queue)];
     const AsPlanned planned(*holder.admitted.workload, queue, context_);

@@ -39,8 +39,9 @@ SlotSearch::SlotSearch(const PlanContext& context, Admitted gang)
 
 /// Returns true if the slots have found hosts.
 bool SlotSearch::move(const SlotMoves& moves) {
-  const bool has_rules =
-      !gang_.workload->sibling_rules.empty() || !gang_.workload->claimed_domain.empty();
+  const bool has_rules = !gang_.workload->sibling_rules.empty() ||
+                         !gang_.workload->claimed_domain.empty() ||
+                         is_confined(context_, *gang_.workload);
   if (!has_rules || queue_ == nullptr) return move_to_trusted_nodes(moves);
   const AllowedDomains allowed(context_, *gang_.workload, *queue_, gang_.admission.get());
   for (const Confinement& limits : allowed.choices()) {

@@ -44,6 +44,24 @@ Json both_terms(const Json& first, const Json& second) {
   return all;
 }
 
+Json json_of_terms(const ingest::NodeTerms& terms) {
+  constexpr std::array kOperators = {"In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"};
+  Json all = Json::array();
+  for (const topology::NodeSelectorTerm& term : terms) {
+    Json& own = all.emplace_back(Json::object());
+    for (const auto& [field, rules] :
+         {std::pair("matchExpressions", &term.expressions), {"matchFields", &term.fields}}) {
+      for (const topology::LabelRequirement& rule : *rules) {
+        Json& written = own[field].emplace_back(Json{
+            {"key", rule.key.view()}, {"operator", kOperators.at(std::to_underlying(rule.op))}});
+        for (const topology::AskedText& value : rule.values)
+          written["values"].push_back(value.view());
+      }
+    }
+  }
+  return all;
+}
+
 /// Reads the constraints of one pod or pod template.
 class ConstraintReader {
  public:
@@ -54,7 +72,7 @@ class ConstraintReader {
         pod_(pod),
         labels_(packed_labels(pod["metadata"]["labels"])) {}
 
-  /// One pod on each node meets any skew over hostnames. The engine keeps the other constraints.
+  /// The engine keeps these constraints, if the pod's gang has them too.
   void read_spread() {
     for (Value each = pod_["spec"]["topologySpreadConstraints"].first(); each; each = each.next()) {
       if (each["whenUnsatisfiable"].text() != "DoNotSchedule" || !each["labelSelector"]) continue;
@@ -63,16 +81,7 @@ class ConstraintReader {
       if (!around_.has_locks ||
           (is_by_host && is_pod() && !PodSelector(each["labelSelector"]).matches(labels_)))
         return refuse(ingest::kSpreadRefusal);
-      if (!is_by_host) {
-        sibling_rules_.emplace_back(core::SiblingRule::Kind::kSkew, key);
-        continue;
-      }
-      std::string text;
-      live::append_json(each, text);
-      Json rule = api::json_of(text);
-      apart_.push_back({{"labelSelector", rule["labelSelector"]},
-                        {"topologyKey", rule["topologyKey"]},
-                        {"matchLabelKeys", rule.value("matchLabelKeys", Json::array())}});
+      if (!is_by_host) sibling_rules_.emplace_back(core::SiblingRule::Kind::kSkew, key);
     }
   }
 
@@ -98,32 +107,33 @@ class ConstraintReader {
   /// With `may_come`, the job's controller creates claims once it runs. `pods` are made from a
   /// template at once.
   void read_volumes(bool binds, bool may_come, std::int64_t pods = 1) {
-    for (const std::string& claim : volume_claims(pod_, is_pod())) {
-      const Volumes::Access access = around_.volumes.access({namespace_, claim}, reader_);
-      if (binds && !access.bound) refuse_binding("the unbound volume claim " + claim);
-      if (!access.fault.empty() && !may_come)
-        refuse("spec.volumes: the volume claim " + claim + " " + access.fault);
-      if (access.single && pods > 1)
-        refuse("spec.volumes: the volume claim " + claim +
-               " is ReadWriteOncePod, but several pods mount it");
-      if (!access.user.empty() && access.user != pod_["metadata"]["name"].text())
-        refuse("spec.volumes: the volume claim " + claim + " is ReadWriteOncePod, and pod " +
-               access.user + " uses it");
-      if (access.terms.empty()) continue;
+    for (const std::string& claim :
+         ingest::volume_claims(pod_["metadata"], pod_["spec"], is_pod())) {
+      const auto access = around_.volumes.access({namespace_, claim}, pods, reader_);
+      if (binds && !access.is_bound) refuse_binding("the unbound volume claim " + claim);
+      if (!access.fault.empty() && (!may_come || access.is_for_one_pod))
+        refuse(ingest::volume_refusal(claim, access.fault));
+      const std::string user =
+          access.is_for_one_pod ? around_.volumes.user_of({namespace_, claim}) : "";
+      if (!user.empty() && user != pod_["metadata"]["name"].text())
+        refuse(ingest::volume_refusal(claim, "is ReadWriteOncePod, and pod " + user + " uses it"));
+      if (!access.nodes) continue;
+      const Json terms = json_of_terms(*access.nodes);
       // The pods of a StatefulSet have different volumes. Those that share a domain also share a
       // zone.
       const bool shares_zone = pod_["metadata"]["annotations"][ingest::annotation::kRequired] &&
-                               access.terms.find("zone\"") != std::string::npos;
+                               api::text_of(terms).contains("zone\"");
       const bool is_own = is_pod() &&
                           claim.find(pod_["metadata"]["name"].text()) != std::string::npos &&
                           !is_alone();
-      require(api::json_of(access.terms), is_own && !shares_zone);
+      require(terms, is_own && !shares_zone);
     }
   }
 
   void read_neighbors() {
     const Value affinity = pod_["spec"]["affinity"];
-    const std::vector<PodTerm> repels = required_pod_terms(namespace_, affinity["podAntiAffinity"]);
+    const std::vector<PodTerm> repels =
+        ingest::required_pod_terms(namespace_, affinity["podAntiAffinity"]);
     std::vector<PodTerm> left_to_engine;
     for (const PodTerm& term : repels) {
       if (!is_readable(term, "podAntiAffinity")) continue;
@@ -144,7 +154,7 @@ class ConstraintReader {
          around_.neighbors.repelling(namespace_, labels_, repels, left_to_engine))
       avoid(key, found);
     for (const PodTerm& term :
-         joint_terms(required_pod_terms(namespace_, affinity["podAffinity"]))) {
+         joint_terms(ingest::required_pod_terms(namespace_, affinity["podAffinity"]))) {
       if (!is_readable(term, "podAffinity")) continue;
       const Neighbors::Domains& domains =
           around_.neighbors.selected_by(term, false, reader_).domains;
@@ -188,13 +198,11 @@ class ConstraintReader {
 
   /// `path` leads to the pod's spec.
   void write(const std::string& path, live::Manifest& copy) const {
-    if ((shared_.is_null() && apart_.is_null()) || copy.body.spec.empty()) return;
+    if (shared_.is_null() || copy.body.spec.empty()) return;
     try {
       Json all = api::json_of("{" + copy.body.spec.substr(1) + "}");
       Json& spec = all.at(Json::json_pointer(path));
-      if (!shared_.is_null()) node_terms_in(spec) = both_terms(node_terms_in(spec), shared_);
-      for (const Json& term : apart_)
-        spec["affinity"]["podAntiAffinity"][kHardRules].push_back(term);
+      node_terms_in(spec) = both_terms(node_terms_in(spec), shared_);
       const std::string text = api::text_of(all);
       copy.body.spec = "," + text.substr(1, text.size() - 2);
     } catch (const Json::exception&) {
@@ -230,17 +238,15 @@ class ConstraintReader {
 
   bool is_readable(const PodTerm& term, const std::string& field) {
     if (term.needs_namespace_labels)
-      refuse("spec.affinity." + field +
-             ": a namespaceSelector with labels is not supported: list the namespaces");
+      refuse("spec.affinity." + field + ingest::kNamespaceLabelsRefusal);
     return !term.needs_namespace_labels && (is_pod() || !term.has_label_keys);
   }
 
   /// The pods of a pod group must keep equal copies, or they would be placed as separate roles.
   void require(const Json& terms, bool is_own) {
-    constexpr std::size_t kMostTerms = 64;
     Json& all = is_own || is_in_group() ? own_ : shared_;
-    if (all != terms && all.size() * terms.size() > kMostTerms)
-      return refuse("spec.volumes: their node affinities combine to more than 64 terms");
+    if (all != terms && all.size() * terms.size() > ingest::kMostVolumeTerms)
+      return refuse(ingest::kVolumeTermsRefusal);
     all = both_terms(all, terms);
   }
 
@@ -266,7 +272,7 @@ class ConstraintReader {
   std::string namespace_, reader_;
   Value pod_;
   std::string labels_, refusal_, repelled_by_;
-  Json shared_, own_, apart_;
+  Json shared_, own_;
   std::vector<std::pair<core::SiblingRule::Kind, std::string>> sibling_rules_;
 };
 
@@ -317,7 +323,8 @@ live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value objec
     pod.repelled_by = constraints.repelled_by();
     const bool depends_on_others =
         pod.is_outranked || !pod.repelled_by.empty() || !pod.repels.empty() ||
-        object["spec"]["affinity"]["podAffinity"] || !volume_claims(object, true).empty();
+        object["spec"]["affinity"]["podAffinity"] ||
+        !ingest::volume_claims(object["metadata"], object["spec"], true).empty();
     if (depends_on_others || pod.was_outdated) live::append_json(object, pod.text);
     pod.own_nodes = constraints.own_nodes(pod.terms);
   }

@@ -10,6 +10,7 @@
 #include "ingest/fields/timestamp.h"
 #include "ingest/objects/pod_request.h"
 #include "ingest/objects/pod_template.h"
+#include "ingest/objects/volumes.h"
 #include "server/objects/object.h"
 
 namespace tessera::kubernetes {
@@ -176,8 +177,8 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name, Ku
   if (pod.terminating)
     pod.ends_at = ingest::parse_timestamp(metadata["deletionTimestamp"].text()).value_or(0);
   pod.labels = packed_labels(metadata["labels"]);
-  pod.repels = required_pod_terms(name.namespace_name, spec["affinity"]["podAntiAffinity"]);
-  pod.volume_claims = volume_claims(object, false);
+  pod.repels = ingest::required_pod_terms(name.namespace_name, spec["affinity"]["podAntiAffinity"]);
+  pod.volume_claims = ingest::volume_claims(metadata, spec, false);
   pod.has_claims = uses_claims(spec, pod.request);
   pod.priority = spec["priority"].integer().value_or(0);
   pod.gated = has_our_gate(spec["schedulingGates"]);
@@ -205,18 +206,6 @@ std::string needs_of_kube_scheduler(Value pod) {
       affinity["podAntiAffinity"][kRequiredDuringScheduling].size() > 0)
     return "required pod affinity or anti-affinity";
   return {};
-}
-
-std::vector<std::string> volume_claims(Value pod, bool with_ephemeral) {
-  std::vector<std::string> names;
-  for (Value volume = pod["spec"]["volumes"].first(); volume; volume = volume.next()) {
-    if (const Value claim = volume["persistentVolumeClaim"])
-      names.emplace_back(claim["claimName"].text());
-    if (with_ephemeral && volume["ephemeral"])
-      names.push_back(
-          std::string(pod["metadata"]["name"].text()).append("-").append(volume["name"].text()));
-  }
-  return names;
 }
 
 }  // namespace tessera::kubernetes

@@ -6,17 +6,22 @@
 #include <string>
 #include <vector>
 
+#include "ingest/objects/pod_terms.h"
 #include "model/document/value.h"
 #include "model/gang_seat.h"
 #include "model/pod_shape.h"
 #include "model/workload.h"
 #include "server/kubernetes/ports/resource.h"
-#include "server/kubernetes/reading/pod_selector.h"
 #include "server/kubernetes/reading/predecessors.h"
 #include "server/kubernetes/reading/request_parameters.h"
 #include "topology/nodes/amounts.h"
 
 namespace tessera::kubernetes {
+
+using core::label_in;
+using core::packed_labels;
+using ingest::PodSelector;
+using ingest::PodTerm;
 
 // Annotations that Tessera writes on pods.
 inline constexpr const char* kGangAnnotation = "tessera.dev/gang";
@@ -147,7 +152,5 @@ std::string_view restricted_node(reader::Value pod);
 
 /// What a pod needs that only kube-scheduler provides; empty: nothing. Volumes are not looked at.
 std::string needs_of_kube_scheduler(reader::Value pod);
-/// The names of the PersistentVolumeClaims of a pod or a template.
-std::vector<std::string> volume_claims(reader::Value pod, bool with_ephemeral);
 
 }  // namespace tessera::kubernetes

@@ -69,6 +69,8 @@ void Sources::take(Discovery found) {
   found_ = std::move(found);
   ports_.discovered(found_);
   wanted_ = found_.served;
+  // The mirror keeps these itself, so the scheduler gets none.
+  std::erase_if(wanted_, [](const Resource& each) { return each.stored->is_of_volumes(); });
   wanted_.push_back(
       {"apiextensions.k8s.io", "v1", "CustomResourceDefinition", "customresourcedefinitions"});
   wanted_.insert(wanted_.end(), further_.begin(), further_.end());

@@ -1,60 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
-// Volumes: the PersistentVolumeClaims, PersistentVolumes and StorageClasses of a cluster, as far as
-// they restrict the nodes of a pod. Mirror owns it.
+// SPDX-License-Identifier: Apache-2.0
+// Volumes: the VolumeIndex of a cluster, the pods that use each claim, and the objects that must be
+// read again when one of these changes. Mirror owns it.
 #pragma once
 
-#include <map>
 #include <set>
 #include <unordered_map>
 
-#include "model/document/value.h"
+#include "ingest/objects/volumes.h"
 #include "server/kubernetes/ports/resource.h"
 
 namespace tessera::kubernetes {
 
 class Volumes {
  public:
-  struct Access {
-    std::string fault = {};  // It says why no pod can use the claim now, as in "does not exist".
-    std::string terms = {};  // These are nodeSelectorTerms in JSON, or empty for any node.
-    bool bound = false;
-    bool single = false;    // Its access mode is ReadWriteOncePod.
-    std::string user = {};  // This pod runs with such a claim.
-  };
-
-  /// The kinds that cannot be listed, each with whether Tessera lacks the permission. Such a kind
-  /// is left to kube-scheduler. For any other, a pod waits until the list works again.
-  using Unreadable = std::map<std::string, bool>;
+  /// The kinds that cannot be listed, each with whether Tessera lacks the permission.
+  using Unreadable = ingest::VolumeIndex::Unknown;
 
   static const std::vector<Resource>& resources();
 
   /// An absent value erases the object. Returns the readers whose answers may have changed.
   std::set<std::string> put(const Resource& resource, const Name& name, reader::Value object);
   /// Returns true if that has changed.
-  bool set_unreadable(const Unreadable& resources) {
-    return std::exchange(unreadable_, resources) != resources;
-  }
+  bool set_unreadable(const Unreadable& resources) { return index_.set_unknown(resources); }
   /// Notes whether a pod runs with a claim. Returns readers, as put() does.
   std::set<std::string> use(const Name& claim, const std::string& pod, bool runs);
   /// `reader` names the object that asks.
-  Access access(const Name& claim, const std::string& reader);
+  ingest::VolumeIndex::Access access(const Name& claim, std::int64_t pods,
+                                     const std::string& reader);
+  /// Returns a pod that runs with the claim, or an empty text.
+  std::string user_of(const Name& claim) const;
   /// Forgets all readers, and returns them.
   std::set<std::string> forget();
 
  private:
-  struct Claim {
-    std::string volume, storage_class;
-    bool bound = false, deleted = false, single = false;
-  };
-
   std::set<std::string> take_readers(const Name& name);
 
-  std::unordered_map<std::string, Claim> claims_;
-  std::unordered_map<std::string, std::set<std::string>> users_;  // These are pods, by claim.
-  // These hold the terms. Only the classes with WaitForFirstConsumer are kept.
-  std::unordered_map<std::string, std::string> volumes_, classes_;
+  ingest::VolumeIndex index_;
+  std::unordered_map<std::string, std::set<std::string>> users_;    // These are pods, by claim.
   std::unordered_map<std::string, std::set<std::string>> readers_;  // They are by Name::key().
-  Unreadable unreadable_;
 };
 
 }  // namespace tessera::kubernetes

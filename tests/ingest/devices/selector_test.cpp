@@ -26,7 +26,7 @@ std::string verdict_of(std::string expression) {
   const bool holds = DeviceSelector({expression}).may_match("d.io", fields),
              fails = DeviceSelector({"!(" + expression + "\n)"}).may_match("d.io", fields);
   if (holds != fails) return holds ? "true" : "false";
-  EXPECT_EQ(DeviceSelector({expression}).is_exact(), !holds) << expression;
+  EXPECT_EQ(DeviceSelector({expression}).is_undecided("d.io", fields), holds) << expression;
   return holds ? "unknown" : "error";
 }
 
@@ -51,19 +51,21 @@ TEST(DeviceSelectors, FollowTheRulesOfCel) {
         "$.numa.startsWith('1')", "quantity('4x') == quantity('1')"}},
       {"unknown",
        {"", "'open", "$.numa + 1 == 0", "1 + $.numa == 0", "1.5 > 1", "$.numa == 0u",
-        "'\\n' == 'n'", "false && true ? true : true", "$.?gone", "[0].exists(n, n == 0)",
-        "1 < 2 == true", "$.gone || size('a') == 1", "'d.io' in device.attributes",
-        "b'a' == b'a'"}},
+        "'\\n' == 'n'", "false && true ? true : true", "$.?gone", "[0].map(n, n) == [0]",
+        "$.exists(n, true)", "cel.bind(a, 1, b == 1)", "1 < 2 == true", "$.gone || size('a') == 1",
+        "'d.io' in device.attributes", "b'a' == b'a'"}},
       {"true",
        {"$.model.matches('B.2')", "$.model.lowerAscii().matches(r'^gb.\\d+$')",
         "matches($.model, '(?i)gb')", "$.cuda.isGreaterThan(semver('9.5.0'))",
         "$.cuda == semver('10.2.3+build')", "$.cuda.compareTo(semver('10.2.3-rc.1')) == 1",
         "$.cuda.major() == 10 && $.cuda.minor() == 2 && $.cuda.patch() == 3", "$.cuda != '10.2.3'",
         "$.?gone.orValue(true)", "$[?'numa'].orValue(7) == -1", "$.?model.hasValue()",
-        "isSemver('1.0.0')"}},
+        "isSemver('1.0.0')", "cel.bind(a, $, a.rdma && cel.bind(a, a.numa, a == -1) && a.rdma)",
+        "cel.bind(a, $.gone, true)", "[3, -1].exists(n, $.numa == n)", "[].all(n, false)"}},
       {"false",
        {"$.model.matches('^B')", "$.cuda.isLessThan(semver('10.2.3'))", "$.?rdma.orValue(1) == 1",
-        "$.?gone.hasValue()", "isSemver('1.0')", "$.cuda in ['10.2.3']"}},
+        "$.?gone.hasValue()", "isSemver('1.0')", "$.cuda in ['10.2.3']",
+        "[3, -1].all(n, $.numa == n)"}},
       {"error",
        {"$.numa.matches('1')", "$.model.matches('(')", "$.cuda == '10.2.3'",
         "$.cuda > semver('1.0.0')", "$.cuda.isLessThan(semver('11'))", "$.numa.major() == 1"}},
@@ -118,13 +120,16 @@ TEST(CelGrammar, AcceptsValidTextOutsideTheSubsetAndPointsAtFaults) {
 TEST(DeviceSelectors, BeyondTheirLimitsMayMatch) {
   const std::size_t cost = 6 + cel::kTokensOfPattern;
   std::vector<std::string> patterns(cel::kMostTokens / cost, "'a'.matches('a')");
-  EXPECT_TRUE(DeviceSelector(patterns).is_exact());
+  EXPECT_FALSE(DeviceSelector(patterns).is_undecided("", {}));
   patterns.push_back(patterns[0]);
-  EXPECT_FALSE(DeviceSelector(patterns).is_exact());
+  EXPECT_TRUE(DeviceSelector(patterns).is_undecided("", {}));
   const auto nested = [](std::size_t depth) {
     return std::string(depth, '(') + "false" + std::string(depth, ')');
   };
-  EXPECT_TRUE(DeviceSelector({nested(cel::kMostNesting)}).is_exact());
+  EXPECT_EQ(verdict_of(nested(cel::kMostNesting)), "false");
+  std::string loops = "false";
+  for (int i = 0; i < 12; ++i) loops.insert(0, "[1, 2, 3, 4, 5, 6, 7, 8].exists(n, ") += ')';
+  EXPECT_EQ(verdict_of(loops), "unknown");
   EXPECT_EQ(verdict_of(nested(cel::kMostNesting + 1)), "unknown");
   EXPECT_EQ(verdict_of("false" + std::string(cel::kMostBytes, ' ')), "unknown");
   const std::string longest = std::string(cel::kMostTokens - 1, '!') + "true";
