@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/explain.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "config/key_table.h"
@@ -59,6 +60,17 @@ std::string path_in_table(std::string_view written) {
   return belongs_in_profile(path) ? "profiles." + path : path;
 }
 
+/// Returns true for a key whose only use is to reproduce a behavior of Kueue.
+bool imitates_kueue(const std::string& path) {
+  constexpr std::string_view kKeys[] = {
+      "elasticTopology",      "flavorWithoutRequests", "leaderFilters",     "messages",
+      "newerManifests",       "overlappingFlavors",    "podConstraints",    "podUsage",
+      "recomputeInCycle",     "recomputeOnOverlap",    "replacement.nodes", "rounds",
+      "sharedLeavesAboveHost"};
+  return std::ranges::any_of(kKeys,
+                             [&](auto key) { return path == "profiles." + std::string(key); });
+}
+
 }  // namespace
 
 Result<std::string> explain(std::string_view written) {
@@ -91,13 +103,20 @@ std::string reference_markdown() {
   const std::vector<Explained> all = all_fields();
   for (const Explained& top : all) {
     if (top.path.find('.') != std::string::npos) continue;
-    std::string rows;
+    std::string rows, of_kueue;
     for (const Explained& each : all) {
       if (each.path.starts_with(top.path + "."))
-        rows += "| `" + each.path + "` | " + each.about + " | " + values_cell(each.values) + " |\n";
+        (imitates_kueue(each.path) ? of_kueue : rows) +=
+            "| `" + each.path + "` | " + each.about + " | " + values_cell(each.values) + " |\n";
     }
+    const std::string head = "\n| Key | Meaning | Default and values |\n|---|---|---|\n";
     text += "\n## " + top.path + "\n\n" + top.about + "\n";
-    if (!rows.empty()) text += "\n| Key | Meaning | Default and values |\n|---|---|---|\n" + rows;
+    if (!rows.empty()) text += head + rows;
+    if (!of_kueue.empty())
+      text.append(
+              "\nThese keys exist only to reproduce Kueue. Leave them at their defaults "
+              "otherwise.\n")
+          .append(head + of_kueue);
   }
   return text;
 }
