@@ -82,6 +82,7 @@ int show_groups(GroupFlags flags) {
   flags.input.keep =
       flags.pods || flags.explain ? ingest::Keep::kTemplates : ingest::Keep::kEverything;
   flags.input.profile = "default";  // nothing is decided
+  flags.input.needs_whole_state = false;
   // Never freed: that would take a twentieth of a long run, just before the process ends.
   static const Session* volatile kept = nullptr;
   kept = new Session(open_session(flags.run, flags.input, messages, exit));

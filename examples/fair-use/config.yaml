@@ -3,4 +3,4 @@ kind: Configuration
 admissionFairSharing:
   usageHalfLifeTime: 7d
 profileRules:
-- profile: backfill
+- profile: general

@@ -67,12 +67,12 @@ std::string other_form_of(const reader::Object& line) {
 }
 
 /// Returns true if the others can be placed without this object. A job holds nothing itself, since
-/// its pods or its Workload do.
+/// its pods or its Workload do. A node or a flavor that is left out only takes choices away.
 bool is_dispensable(reader::Value object, std::string_view list_kind, Role role) {
   const reader::Value own = object["kind"] ? object : object["object"] ? object["object"] : object;
   const std::string_view kind =
       own["kind"] ? own["kind"].text() : list_kind.substr(0, list_kind.rfind("List"));
-  if (kind == "Node") return true;
+  if (kind == "Node" || kind == "ResourceFlavor") return true;
   if (kind == "Pod") return own["spec"]["nodeName"].text().empty();
   if (kind == "Workload") return !own["status"]["admission"];
   const auto is_state = [&](const KindReader& each) {
@@ -85,9 +85,7 @@ bool is_dispensable(reader::Value object, std::string_view list_kind, Role role)
 
 class Loader::State : public reader::Sink {
  public:
-  explicit State(const config::Settings& settings) : settings_(settings) {
-    context_.is_whole_input = true;
-  }
+  explicit State(const config::Settings& settings) : settings_(settings) {}
 
   void object(const reader::Object& object) override;
   void error(Error error) override {
@@ -449,6 +447,7 @@ Loaded Loader::State::finish(std::vector<TraceTable> tables, TraceOptions option
   loaded.skipped = std::move(unknown.kinds);
   loaded.history_fault = slurm_.history_fault();
   core::Inventory& inventory = context_.inventory;
+  context_.is_whole_input = keep < Keep::kEverything;
   LinkedWorkloads linked = batch_.link(keep);
   std::sort(inventory.refused.begin(), inventory.refused.end(), [](const auto& a, const auto& b) {
     return std::tie(a.kind, a.namespace_name, a.name) < std::tie(b.kind, b.namespace_name, b.name);

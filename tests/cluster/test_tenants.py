@@ -2,7 +2,7 @@
 """What a tenant with the role `edit` can do in a namespace that the chart guards."""
 
 from cluster_case import ClusterCase, needs_kubernetes
-from harness import chart, manifests
+from harness import manifests
 from harness.api import MERGE_PATCH, Api, ApiError, collection_of, path_of
 from harness.control_plane import SYSTEM
 from harness.manifests import manifest
@@ -15,9 +15,6 @@ DAEMON_SET = {"apiVersion": "apps/v1", "kind": "DaemonSet", "name": "agent", "ui
 class GuardedNamespace(ClusterCase):
     def setUp(self):
         super().setUp()
-        values = {"admissionPolicies": {"guardPods": True}}
-        for item in chart.render(self.plane, "guard-pods.yaml", **values):
-            self.create(item)
         self.set_label("true")
         self.create(manifest("v1", "ServiceAccount", self.namespace, SYSTEM))
         subject = {"kind": "ServiceAccount", "name": self.namespace, "namespace": SYSTEM}

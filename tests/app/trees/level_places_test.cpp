@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A level, slice or segment changes the placement or gets a warning, wherever it is written.
+// A required level, slice or segment holds or makes the gang Invalid, wherever it is written. A
+// preferred level changes the placement or gets a warning.
 //
 // level-places.jsonl has a workload of each kind with four workers. An annotation `place` marks
 // each map in which a user could write a level for them. No rack has room for all four.
@@ -95,10 +96,20 @@ class LevelPlaces : public testing::TestWithParam<std::string> {
     return asked.is_preferred || kind_.value("hasLonePods", false);
   }
 
+  /// Either the rack is too small, or the gang is refused for the key or its level.
+  static void expect_refusal(const Answer& answer, const Constraint& asked) {
+    constexpr int kInvalid = 3, kNever = 6;
+    ASSERT_THAT(answer.exit, testing::AnyOf(kInvalid, kNever)) << answer.out << answer.err;
+    if (answer.exit == kNever) return;
+    EXPECT_THAT(answer.out + answer.err,
+                testing::AnyOf(testing::HasSubstr(asked.key), testing::HasSubstr("rack")));
+  }
+
   void check(const json& objects, const Constraint& asked, const std::string& place) {
     const json annotations = asked.at(is_weak(asked) ? "nowhere" : "rack");
     const Answer before = schedule(objects), after = schedule(with(objects, place, annotations));
     ASSERT_EQ(before.exit, 0) << before.err;
+    if (!is_weak(asked)) return expect_refusal(after, asked);
     if (after.exit != 0 || after.out != before.out) return;
     static const std::regex kWarning("warning.*(kai.scheduler/|podset-|topology annotations).*");
     ASSERT_TRUE(std::regex_search(after.err, kWarning)) << after.err;
@@ -124,7 +135,7 @@ bool overrides(const std::string& other, const std::string& place, const Constra
   return is_nearer && (other != "pods" || asked.key.find("segment") != std::string::npos);
 }
 
-TEST_P(LevelPlaces, EachConstraintHoldsOrGetsAWarning) {
+TEST_P(LevelPlaces, EachRequiredLevelHoldsOrIsRefused) {
   std::vector<std::string> places;
   for (const std::string each : {"object", "set", "job", "pods"}) {
     if (kind_.dump().find(R"("place":")" + each) != std::string::npos) places.push_back(each);

@@ -2,6 +2,7 @@
 // Reservations in a server: the start that clients see, and restarts (docs/guide/backfill.md).
 #include <gmock/gmock.h>
 
+#include "ingest/reader/load_settings.h"
 #include "server/scheduler/replay.h"
 #include "tests/server/scheduler/served.h"
 
@@ -62,6 +63,63 @@ TEST_P(Reserving, AHolderThatNoLongerFitsHoldsNothing) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Engines, Reserving, testing::Bool());
+
+/// One rack, under the profile `default`, in which gangs above 8 GPUs count as large.
+struct ReservingByDefault : testing::Test, Served {
+  static constexpr std::int64_t kSecond = 1'000'000'000, kWeek = 7 * 86'400 * kSecond;
+  ReservingByDefault()
+      : Served(false, "profiles: [{name: own, backfill: {largeGpus: 8}}]\n", "own") {
+    for (const std::string& each : queue_yamls(16)) write(each);
+    for (int i = 0; i < 4; ++i) write(node_yaml(i));
+  }
+  /// Returns true if the job starts.
+  bool add(const std::string& name, int pods) {
+    now += kSecond;
+    EXPECT_EQ(write(job_yaml(name, pods)), 200);
+    return !nodes("job-" + name).empty();
+  }
+};
+
+TEST_F(ReservingByDefault, TheOrderStaysForAWeek) {
+  add("first", 2);
+  add("all", 4);
+  now += kWeek - 60 * kSecond;
+  EXPECT_TRUE(add("small", 1));
+}
+
+TEST_F(ReservingByDefault, AGangReservesAfterAWeekAndEvictsNobody) {
+  add("first", 2);
+  add("all", 4);
+  now += kWeek - 60 * kSecond;
+  EXPECT_TRUE(add("young", 1));
+  remove(job_yaml("first", 2));
+  now += 60 * kSecond;
+  EXPECT_FALSE(add("small", 1));
+  EXPECT_EQ(gang("job-small")->reason, core::Reason::kReserved);
+  EXPECT_NE(nodes("job-young"), "");
+  remove(job_yaml("young", 1));
+  EXPECT_EQ(nodes("job-all"), "n0 n1 n2 n3 ");
+}
+
+TEST_F(ReservingByDefault, ALargeGangThatHasLostANodeReservesAtOnce) {
+  add("train", 4);
+  remove(node_yaml(0));
+  now += 3'600 * kSecond;
+  EXPECT_TRUE(add("blocker", 1));
+  write(node_yaml(0));
+  EXPECT_FALSE(add("small", 1));
+  remove(job_yaml("blocker", 1));
+  EXPECT_EQ(nodes("job-train"), "n0 n1 n2 n3 ");
+}
+
+TEST(StoredSettings, KeepAProfileThatHadTheNameOfABuiltInOne) {
+  const server::Setup setup = server::Setup::of_row(
+      R"({"profile": "backfill", "configuration": "apiVersion: tessera.dev/v1alpha1\nkind: )"
+      R"(Configuration\nprofiles:\n- name: backfill\n  algorithm: {}\n  batch: 7\n"})");
+  const config::LoadedSettings read = config::parse_settings(setup.configuration, "journal");
+  ASSERT_THAT(read.errors, testing::IsEmpty());
+  EXPECT_EQ(read.settings.find_profile(setup.profile)->batch, 7);
+}
 
 }  // namespace
 }  // namespace tessera::test
