@@ -53,8 +53,12 @@ void Timeline::set_time(std::int64_t now, const config::Profile& profile) {
   if (is_large()) worlds_.rack_source();  // Making it later would delay the first reservation.
   while (!revisions_.empty() && next_revision() <= now) {
     const GangId gang = revisions_.begin()->second;
+    Admitted dated = worlds_.live().at(gang);
+    // Without this, a gang whose start is unknown would be new again, and never be given up on.
+    if (const auto& [kind, key, entry, revision] = by_gang_.at(gang); dated.since == INT64_MAX)
+      dated.since = kind == kOpen ? key : key - dated.workload->limit;
     goes(gang);
-    came(worlds_.live().at(gang), worlds_.current().held().at(gang));
+    came(dated, worlds_.current().held().at(gang));
   }
 }
 

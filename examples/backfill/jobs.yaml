@@ -3,7 +3,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   name: wide
-  creationTimestamp: "2026-01-01T08:05:00Z"
+  creationTimestamp: "2025-12-25T08:05:00Z"
   labels: {kueue.x-k8s.io/queue-name: gpu}
 spec:
   parallelism: 4

@@ -3,6 +3,7 @@
 // The members of DeviceIndex that turn devices into amounts of resources: what a node offers, and
 // what an allocated claim uses.
 #include <algorithm>
+#include <ranges>
 
 #include "ingest/devices/constraints.h"
 #include "ingest/devices/device_index.h"
@@ -75,13 +76,18 @@ void DeviceIndex::add_constraints_broken(const ClaimObject& claim, DeviceUse& us
   }
 }
 
-/// Free devices of one set can exclude each other. They are taken in their order, which may find
-/// fewer than the best choice would.
+/// Free devices of one set can exclude each other. The smallest are taken first, which may still
+/// find fewer than the best choice would.
 void DeviceIndex::limit_by_counters(const Node& node, Amounts& offered) const {
   std::map<const CountedSet*, CounterRoom> rooms;
+  std::multimap<std::int64_t, const Entry*> by_size;
   for (const Entry& entry : node.entries) {
-    if (!entry.is_offered || entry.device->consumes.empty() || holder_of(entry) != nullptr)
-      continue;
+    const auto amounts = std::views::values(entry.device->consumes);
+    if (entry.is_offered && !amounts.empty() && holder_of(entry) == nullptr)
+      by_size.emplace(std::ranges::fold_left(amounts, 0, topology::saturating_add), &entry);
+  }
+  for (const Entry* each : std::views::values(by_size)) {
+    const Entry& entry = *each;
     for (const CountedSet* set : entry.sets) {
       const auto [at, is_new] = rooms.try_emplace(set);
       if (is_new) at->second = counter_room(node);

@@ -287,6 +287,7 @@ struct Evaluator {
 bool is_plain(const Term& term, Op parent) {
   const bool is_map = term.op == Op::kAttributes || term.op == Op::kCapacity;
   if (term.op == Op::kUnknown || term.op == Op::kOptional || term.op == Op::kVariable ||
+      term.op == Op::kExists || term.op == Op::kAll ||
       (term.op == Op::kList && parent != Op::kIn) || (is_map && parent != Op::kIndex))
     return false;
   return std::all_of(term.operands.begin(), term.operands.end(),

@@ -84,6 +84,15 @@ void add_levels_of_templates(const Cursor& at, Reading& in, std::vector<WrittenL
   }
 }
 
+/// Returns the object that has the templates of a TrainJob, or null.
+const JobObject* runtime_of(const Reading& in) {
+  const reader::Value named = in.root.value["spec"]["runtimeRef"];
+  if (!named) return nullptr;
+  const bool is_own = named["kind"].text() == "TrainingRuntime";
+  return in.context.reference(is_own ? "TrainingRuntime" : "ClusterTrainingRuntime",
+                              is_own ? in.header->namespace_name : "", named["name"].text());
+}
+
 class LevelAudit {
  public:
   explicit LevelAudit(Reading& in) : in_(in), inventory_(in.context.inventory) {
@@ -119,6 +128,8 @@ class LevelAudit {
     add_written_levels(in_.root["metadata"], in_, written);
     const std::size_t of_object = written.size();
     add_levels_of_templates(in_.root["spec"], in_, written);
+    if (const JobObject* runtime = runtime_of(in_))
+      add_levels_of_templates(in_.at(runtime->root()["spec"], "spec.runtimeRef"), in_, written);
     std::vector<Error> unmet;
     for (std::size_t i = 0; i < written.size(); ++i) {
       const auto& [field, scope] = written[i];

@@ -43,8 +43,10 @@ const std::vector<Framework>& frameworks() {
           activeDeadlineSeconds backoffLimit cleanPodPolicy managedBy suspend ttlSecondsAfterFinished
           schedulingPolicy{minAvailable minResources priorityClass queue scheduleTimeoutSeconds}} )" +
                     each.fields + " " + each.specs + "{";
-      for (const std::string& type : each.types)
-        each.fields += type + "{replicas restartPolicy template{@podTemplate}} ";
+      for (const std::string& type : each.types) {
+        for (const std::string& key : {type, lower_case(type)})  // The operators take both.
+          each.fields += key + "{replicas restartPolicy template{@podTemplate}} ";
+      }
       each.fields += "}}";
     }
     return all;

@@ -150,6 +150,9 @@ void settle_hard_constraints(const ReadContext& context, core::Workload& workloa
     if (runtime != context.runtime_classes.end())
       add_runtime_class(*runtime, workload.gang.pod_sets[p].filter, workload);
   }
+  if (!workload.held_by.empty())
+    std::erase_if(workload.not_honoured,
+                  [](const auto& each) { return each.starts_with(kGatePhrase); });
   for (const std::string& phrase : workload.not_honoured) {
     std::string refusal = refusal_for(phrase);
     if (!refusal.empty() && workload.invalid.empty())

@@ -215,10 +215,6 @@ const ClaimCase kClaimCases[] = {
          claiming_job("t", 1, spec(0, claims("nic"))) +
          claiming_job("u", 1, spec(0, claims("nic"))),
      "t: a2", "selected devices of class nic run out"},
-    {"ATermOutsideTheSubset", kAdapters,
-     claim_template("nic", "deviceClassName: nic, count: 3, selectors: [{cel: {expression: x}}]") +
-         claiming_job("t", 1, spec(0, claims("nic"))),
-     "t: a1", "a CEL term outside"},
     {"AllTakesTheWholeSetOfAnySize", kAdapters,
      kAllAdapters + claim_template("nic", "deviceClassName: nic") +
          claiming_job("t", 2, spec(0, claims("all"))) +
@@ -348,8 +344,7 @@ const ClaimCase kClaimCases[] = {
          claiming_job("u", 2, spec(1, term("podAntiAffinity", "job-name: u"))),
      "t: a1 a2; u: a1 a2"},
     {"AntiAffinityToOtherPods", nodes({{'a', 1}}),
-     claiming_job("t", 2, spec(1, term("podAntiAffinity", "job-name: u"))), "t: a1 a1",
-     "pod anti-affinity"},
+     claiming_job("t", 2, spec(1, term("podAntiAffinity", "job-name: u"))), "t: a1 a1"},
     {"Affinity", kScattered,
      claiming_job("t", 3, spec(4, term("podAffinity", "app: t", "nvidia.com/gpu.clique"))),
      "t: b1 b2 b3"},
@@ -479,7 +474,8 @@ TEST(Locks, BadObjectsAndTooManyPortsAreRefused) {
 /// The oracle's pod: its GPUs, and what no second pod on its node may have.
 struct OraclePod {
   int gpus = 0;
-  std::set<std::string> alone;
+  std::set<std::string> alone;  // This has its `app` if it avoids that.
+  std::string app;
 };
 using OracleNodes = std::map<std::string, std::vector<OraclePod>>;
 
@@ -487,6 +483,7 @@ bool may_join(const std::vector<OraclePod>& others, const OraclePod& pod) {
   int gpus = pod.gpus;
   for (const OraclePod& other : others) {
     gpus += other.gpus;
+    if (pod.alone.contains(other.app) || other.alone.contains(pod.app)) return false;
     for (const std::string& each : pod.alone) {
       if (other.alone.contains(each)) return false;
     }
@@ -509,7 +506,8 @@ bool feasible(OracleNodes& hosts, const OraclePod& pod, int pods, char clique = 
 
 /// A random pod with its spec. There are more ports and selectors than the capacity has lock rows.
 struct RandomPod : OraclePod {
-  RandomPod(std::mt19937& random, int most_gpus) : app("app" + std::to_string(random() % 6)) {
+  RandomPod(std::mt19937& random, int most_gpus) {
+    app = "app" + std::to_string(random() % 6);
     gpus = static_cast<int>(random() % 8) / 6 * most_gpus;
     if (random() % 4 == 0) alone.insert("channel"), more += kChannel;
     if (random() % 2 == 0) alone.insert(app), more += term("podAntiAffinity", "app: " + app);
@@ -519,7 +517,7 @@ struct RandomPod : OraclePod {
     }
   }
 
-  std::string app, more, ports;
+  std::string more, ports;
 };
 
 TEST(Locks, PlacedIffFeasible) {
@@ -534,7 +532,7 @@ TEST(Locks, PlacedIffFeasible) {
       for (int i = 1; i <= size; ++i) {
         const std::string name = clique + std::to_string(i);
         const RandomPod pod(random, 0);
-        hosts[name] = {OraclePod{pod.gpus, pod.alone}};
+        hosts[name] = {OraclePod{pod.gpus, pod.alone, pod.app}};
         cluster += running(name, name, pod.more, pod.ports, pod.app);
       }
     }

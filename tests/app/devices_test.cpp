@@ -127,7 +127,7 @@ TEST(CountedDevices, ATaintedOneIsAMatterOfHealthButCountersInUseAreNot) {
                                    "{name: s, counters: {m: {value: 1}}}");
   const std::string holder = pod(std::string(kOfClaim) + "nodeName: a, ", "", "first") +
                              allocated("a", "x", "{resource: pods, name: first}");
-  EXPECT_THAT(table_of(rivals + holder, wanting(2)).out, ContainsRegex("Waits.*TopologyFit"));
+  EXPECT_THAT(table_of(rivals + holder, wanting(1)).out, ContainsRegex("Waits.*TopologyFit"));
 }
 
 TEST(CountedDevices, GetAWarningForLists) {

@@ -374,12 +374,11 @@ TEST(Explain, ListsOfNodesAreCappedUnlessWide) {
 }
 
 TEST(Explain, AgesAndStartsCountFromTheGivenTime) {
-  const Answer told =
-      tessera({"explain", "job/wide", "--profile", "backfill", "--now", "2026-01-01T10:30:00Z",
-               "-C", source_file("examples/preemption/nodes.jsonl"), "-C",
-               source_file("examples/preemption/queue.yaml"), "-C",
-               source_file("examples/backfill/running.yaml"), "-f",
-               source_file("examples/backfill/jobs.yaml")});
+  const Answer told = tessera({"explain", "job/wide", "--now", "2026-01-01T10:30:00Z", "-C",
+                               source_file("examples/preemption/nodes.jsonl"), "-C",
+                               source_file("examples/preemption/queue.yaml"), "-C",
+                               source_file("examples/backfill/running.yaml"), "-f",
+                               source_file("examples/backfill/jobs.yaml")});
   EXPECT_THAT(told.out, testing::HasSubstr("It should start by 2026-01-01T12:00:00Z (in 1h30m)"));
   EXPECT_THAT(told.out, testing::HasSubstr("created 30m0s ago"));
 }

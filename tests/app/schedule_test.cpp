@@ -247,13 +247,13 @@ TEST(Schedule, OnlyAndNamespaceNarrowTheRequest) {
   EXPECT_THAT(other.err, HasSubstr("no workloads to place"));
 }
 
-TEST(Schedule, WaitingWorkloadsOfTheStateArePlannedOnRequestOnly) {
+TEST(Schedule, WaitingWorkloadsOfTheStateAreShownOnRequestOnly) {
   const Scratch scratch;
   const std::string state = scratch.file("c.yaml", std::string(kNode) + "---\n" + job("old", 1));
   const std::string jobs = scratch.file("j.yaml", job("new", 1));
   const Answer without = tessera({"schedule", "-C", state, "-f", jobs, "-o", "name"});
   EXPECT_EQ(without.out, "workload.kueue.x-k8s.io/job-new\n");
-  EXPECT_THAT(without.err, HasSubstr("1 waiting workload in -C is not counted"));
+  EXPECT_THAT(without.err, HasSubstr("1 workload waits in the cluster and takes its turn"));
   const Answer with =
       tessera({"schedule", "-C", state, "-f", jobs, "-o", "name", "--with-waiting"});
   EXPECT_THAT(with.out, HasSubstr("job-old"));

@@ -164,7 +164,7 @@ TEST_F(TrueCauses, ARuleThatTesseraAddsIsNotCalledNodeAffinity) {
               HasSubstr("do not declare the feature RestartAllContainersOnContainerExits"));
 }
 
-TEST_F(TrueCauses, GroupWarnsOnlyOfPodAffinityThatNoProfileHonours) {
+TEST_F(TrueCauses, GroupDoesNotWarnOfRequiredAntiAffinity) {
   const auto warnings = [](const std::string& selector) {
     nlohmann::json made = job("j", 2);
     made["spec"]["template"]["metadata"]["labels"]["app"] = "own";
@@ -175,7 +175,7 @@ TEST_F(TrueCauses, GroupWarnsOnlyOfPodAffinityThatNoProfileHonours) {
     return tessera({"group", "-f", "-"}, made.dump()).err;
   };
   EXPECT_THAT(warnings("own"), Not(HasSubstr("honoured")));
-  EXPECT_THAT(warnings("other"), HasSubstr("not honoured: pod anti-affinity"));
+  EXPECT_THAT(warnings("other"), Not(HasSubstr("honoured")));
 }
 
 TEST_F(TrueCauses, AnInvalidQueueNameIsReportedAtItsRow) {

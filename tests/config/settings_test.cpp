@@ -17,15 +17,11 @@ LoadedSettings parse(const std::string& body) {
   return parse_settings(kHead + body, "config.yaml");
 }
 
-TEST(Settings, AFilesOwnProfileNamedBackfillKeepsItsMeaning) {
-  for (const std::string fields : {"", ", batch: 7"}) {
-    const LoadedSettings loaded = parse("profiles: [{name: backfill" + fields + "}]\n");
-    ASSERT_TRUE(loaded.errors.empty());
-    EXPECT_FALSE(loaded.settings.find_profile("backfill")->backfill);
-    const LoadedSettings again = parse_settings(view(loaded.settings, {}), "view");
-    EXPECT_TRUE(differences(*again.settings.find_profile("backfill"),
-                            *loaded.settings.find_profile("backfill"))
-                    .empty());
+TEST(Settings, NoProfileReplacesABuiltInOne) {
+  for (const Profile& each : built_in_settings().profiles) {
+    const LoadedSettings loaded = parse("profiles: [{name: " + each.name + ", batch: 7}]\n");
+    ASSERT_EQ(loaded.errors.size(), 1U) << each.name;
+    EXPECT_THAT(loaded.errors[0].message, testing::HasSubstr("write extends: " + each.name));
   }
 }
 
@@ -264,7 +260,7 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
        "config.yaml:5:3: profiles[1].name: profile \"x\" is given twice"},
       {"built-in names are kept", "profiles:\n- name: default\n  messages: Kueue\n",
        "config.yaml:4:3: profiles[0].name: profile \"default\" is built in and keeps its meaning: "
-       "choose another name and extend it"},
+       "choose another name, and write extends: default"},
       {"backfill in rounds", "profiles:\n- {name: a, extends: backfill, rounds: Kueue}\n",
        "config.yaml:4:3: profiles[0].backfill.enabled: needs rounds: Sequential"},
       {"a rule without its profile", "profileRules:\n- {queue: prod-*, profile: fast}\n",
@@ -513,23 +509,12 @@ TEST(View, IsReadBackAsTheSameSettings) {
   EXPECT_THAT(text, testing::HasSubstr("  index:\n    maxKeys: 0\n    maxAgeCycles: 7\n"));
 }
 
-TEST(Settings, FilesOfEarlierVersionsKeepTheirProfiles) {
-  const LoadedSettings loaded = parse(
-      "profiles: [{name: default, preemption: {victims: Fewest}}, {name: goodput, backfill: "
-      "{enabled: true}}]\n");
-  ASSERT_TRUE(loaded.errors.empty());
-  const Settings again = parse_settings(view(loaded.settings, {}), "view").settings;
-  EXPECT_EQ(again.find_profile("default")->victims, Victims::kFewest);
-  EXPECT_EQ(again.find_profile("goodput")->max_patience, 0);
-  EXPECT_NE(again.find_profile("backfill"), nullptr);
-}
-
 TEST(Settings, OnlyTwoProfilesProtectGangsAndOnlyGeneralHasHandovers) {
   for (const Profile& each : built_in_settings().profiles) {
     const bool is_general = each.name == "general";
     EXPECT_EQ(each.protected_gpus, is_general || each.name == "long-jobs" ? 512 : 0) << each.name;
     EXPECT_EQ(each.successor_window, is_general ? kNanosPerHour : 0) << each.name;
-    EXPECT_EQ(each.max_delay, is_general ? 168 * kNanosPerHour : 0) << each.name;
+    EXPECT_EQ(each.max_delay, each.name == "kueue-0.19" ? 0 : 168 * kNanosPerHour) << each.name;
   }
 }
 
@@ -541,12 +526,6 @@ TEST(Settings, DisplacementNeedsHeldRoomSequentialRoundsAndSlotsThatPreempt) {
     ASSERT_EQ(loaded.errors.size(), 1U) << keys;
     EXPECT_EQ(loaded.errors[0].where.field, "profiles[0].replacement.protectedGpus") << keys;
   }
-}
-
-TEST(Settings, AnOlderProfileNamedLongJobsGainsNoPower) {
-  const LoadedSettings loaded = parse("profiles: [{name: long-jobs, backfill: {enabled: true}}]\n");
-  ASSERT_TRUE(loaded.errors.empty());
-  EXPECT_EQ(loaded.settings.find_profile("long-jobs")->protected_gpus, 0);
 }
 
 TEST(Settings, PatienceIsAnErrorInKueuesRounds) {

@@ -41,7 +41,8 @@ std::string resource_phrase(Symbol resource) {
   if (is_fraction) name.remove_suffix(kFractionSuffix.size());
   const std::size_t end = name.find('_');
   if (name.starts_with(kCounters))
-    return std::string("the shared counters ").append(name.substr(0, end).substr(kCounters.size()));
+    return std::string("units of the shared counter ")
+        .append(name.substr(0, end).substr(kCounters.size()));
   return std::string(is_fraction ? "millionths of " : "")
       .append(end == std::string_view::npos ? "" : "selected ")
       .append("devices of class ")

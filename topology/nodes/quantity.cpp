@@ -239,7 +239,9 @@ int Quantity::sign() const {
 
 std::string amount_text(std::string_view resource, std::int64_t amount) {
   if (amount == 0) return "0";
-  if (resource == "cpu") return decimal_text(Big(amount), -3, false);
+  const bool is_in_thousandths =
+      resource == "cpu" || resource.starts_with("devices.tessera.dev/counters.");
+  if (is_in_thousandths) return decimal_text(Big(amount), -3, false);
   const bool binary =
       resource == "memory" || resource == "ephemeral-storage" || resource.starts_with("hugepages-");
   if (binary && (amount >= 1024 || amount <= -1024)) return binary_text(Big(amount));

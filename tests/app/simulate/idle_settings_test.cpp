@@ -32,24 +32,6 @@ struct IdleSettings : testing::Test {
   const Scratch scratch;
 };
 
-TEST_F(IdleSettings, AProfileWithABuiltInNameSaysWhichKeysItLoses) {
-  const std::string rule = "profileRules: [{profile: general}]\n";
-  EXPECT_THAT(checked("profiles: [{name: long-jobs, replacement: {maxWait: 15m}}]\n"),
-              testing::ContainsRegex("c.yaml:3.*built-in.*protectedGpus.*extends: long-jobs"));
-  EXPECT_THAT(checked(rule + "profiles: [{name: general, extends: long-jobs}]\n"),
-              HasSubstr("loses its replacement.successorWindow"));
-  EXPECT_EQ(checked(rule), "");
-}
-
-TEST_F(IdleSettings, AFileWhoseGeneralLacksTheWindowKeepsItsMeaning) {
-  const std::string shown =
-      tessera({"config", "view", "--config",
-               config("profiles: [{name: general, backfill: {enabled: true}, preemption: "
-                      "{maxPatience: 2h}, replacement: {protectedGpus: 512}}]\n")})
-          .out;
-  EXPECT_THAT(shown, HasSubstr("successorWindow: 0s"));
-}
-
 TEST_F(IdleSettings, AWindowNeedsAProtectedSize) {
   EXPECT_THAT(checked("profiles: [{name: p, extends: general, replacement: {protectedGpus: 0}}]\n"),
               HasSubstr("profiles[0].replacement.successorWindow: must be 0s unless"));

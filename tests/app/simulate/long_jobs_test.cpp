@@ -118,15 +118,15 @@ TEST_F(Pretraining, LongJobsTrainsMoreThanDefaultAndTheReportPlotsIt) {
   EXPECT_THAT(read_file(page), HasSubstr("job-j0"));
 }
 
-TEST_F(Pretraining, TuneFindsLongJobs) {
+TEST_F(Pretraining, TuneFindsGeneral) {
   const Answer answer =
       run("tune", kLong,
           {"--seeds", "8", "--hold-back", "4", "--runs", "5", "--out", scratch.path("tuned.yaml"),
            "--objective", scratch.file("objective.yaml", "maximise: {metric: trainingShare}")});
-  EXPECT_THAT(answer.out, testing::StartsWith("long-jobs is recommended")) << answer.err;
+  EXPECT_THAT(answer.out, testing::StartsWith("general is recommended")) << answer.err;
   EXPECT_THAT(answer.out, HasSubstr("cost       quota does not protect smaller gangs"));
   EXPECT_THAT(read_file(scratch.path("tuned.yaml")),
-              testing::EndsWith("- name: tuned\n  extends: long-jobs\n"));
+              testing::EndsWith("- name: tuned\n  extends: general\n"));
 }
 
 TEST_F(Pretraining, FaultsOfAMixNameTheirField) {

@@ -8,6 +8,7 @@
 
 #include <nlohmann/json.hpp>
 #include <regex>
+#include <set>
 
 #include "tests/app/run_tessera.h"
 
@@ -15,6 +16,8 @@ namespace tessera::app_test::level_places_test {
 namespace {
 
 using nlohmann::json;
+
+constexpr int kInvalid = 3, kNever = 6;
 
 struct Constraint {
   std::string key;
@@ -79,8 +82,13 @@ class LevelPlaces : public testing::TestWithParam<std::string> {
   Answer schedule(const json& objects) const {
     std::string text;
     for (const json& each : objects) text += each.dump() + "\n";
-    return tessera({"schedule", "-C", cluster_, "--config", config_, "-f", "-", "-o", "pods"},
-                   text);
+    const auto as = [&](const std::string& form) {
+      return tessera({"schedule", "-C", cluster_, "--config", config_, "-f", "-", "-o", form},
+                     text);
+    };
+    Answer answer = as("pods");
+    if (answer.exit == kInvalid) answer.err += as("wide").out;  // The table has the reason.
+    return answer;
   }
 
   void use_dialect(const std::string& dialect) {
@@ -96,20 +104,27 @@ class LevelPlaces : public testing::TestWithParam<std::string> {
     return asked.is_preferred || kind_.value("hasLonePods", false);
   }
 
-  /// Either the rack is too small, or the gang is refused for the key or its level.
-  static void expect_refusal(const Answer& answer, const Constraint& asked) {
-    constexpr int kInvalid = 3, kNever = 6;
-    ASSERT_THAT(answer.exit, testing::AnyOf(kInvalid, kNever)) << answer.out << answer.err;
-    if (answer.exit == kNever) return;
+  /// A gang that can start with fewer pods may do so in one rack. For any other, the rack is too
+  /// small, or the message names the key or its level.
+  static void expect_one_rack_or_refusal(const Answer& answer, const Constraint& asked) {
+    std::set<std::string> racks;
+    for (const std::string& line : lines_of(answer.out)) {
+      if (line.starts_with("default")) racks.insert(line.substr(line.rfind(' ') + 1, 2));
+    }
+    racks.erase("-");
+    EXPECT_LE(racks.size(), 1U) << answer.out << answer.err;
+    ASSERT_THAT(answer.exit, testing::AnyOf(0, kInvalid, kNever)) << answer.err;
+    if (answer.exit != kInvalid) return;
     EXPECT_THAT(answer.out + answer.err,
-                testing::AnyOf(testing::HasSubstr(asked.key), testing::HasSubstr("rack")));
+                testing::AnyOf(testing::HasSubstr(asked.key), testing::HasSubstr("\"rack\"")));
   }
 
   void check(const json& objects, const Constraint& asked, const std::string& place) {
     const json annotations = asked.at(is_weak(asked) ? "nowhere" : "rack");
-    const Answer before = schedule(objects), after = schedule(with(objects, place, annotations));
+    const Answer after = schedule(with(objects, place, annotations));
+    if (!is_weak(asked)) return expect_one_rack_or_refusal(after, asked);
+    const Answer before = schedule(objects);
     ASSERT_EQ(before.exit, 0) << before.err;
-    if (!is_weak(asked)) return expect_refusal(after, asked);
     if (after.exit != 0 || after.out != before.out) return;
     static const std::regex kWarning("warning.*(kai.scheduler/|podset-|topology annotations).*");
     ASSERT_TRUE(std::regex_search(after.err, kWarning)) << after.err;

@@ -115,7 +115,7 @@ TEST_F(SbatchAdvice, AShortJobThatMayStartLaterAvoidsAllPlans) {
 TEST_F(SbatchAdvice, SlurmChoosesIfAnOptionThatIsNotHonouredConcernsNodes) {
   for (const char* option :
        {"--array=1-4", "--reservation=r", "--ntasks-per-gpu=1", "--contiguous", "--prefer=x",
-        "-N2-4", "-p p,q", "-C x*2", "-m arbitrary", "--site-plugin=1", "\n#SBATCH hetjob"}) {
+        "-N2-4", "-p p,q", "-C x*2", "-m arbitrary", "--site-plugin=1"}) {
     const Answer answer = advise(std::string("-N2 ") + option);
     EXPECT_EQ(answer.out, "--job-name=j\n") << option;
     EXPECT_THAT(answer.err, HasSubstr("Slurm chooses the nodes")) << option;

@@ -158,9 +158,9 @@ TEST(DeviceIndexes, LeaveEachNamespaceItsShareOfTheSelectors) {
   EXPECT_EQ(catalog.sets.size(), 1 + WantedSets::kMostInAll);
   EXPECT_TRUE(catalog.sets.contains({"nic", numa_selector(0).hash()}));
   std::vector<std::string> ignored;
-  EXPECT_EQ(catalog.use_of(numa_claim("", "", 5000).requests[0], {}, ignored).room,
-            (topology::Amounts{{topology::device_set_resource("nic", 0), 1}}));
-  EXPECT_EQ(ignored.size(), 1U);
+  const DeviceUse use = catalog.use_of(numa_claim("", "", 5000).requests[0], {}, ignored);
+  EXPECT_EQ(use.room.get(topology::device_set_resource("nic", 0)), 1);
+  EXPECT_EQ(ignored, std::vector<std::string>{kTooManySelectorsPhrase});
 }
 
 }  // namespace

@@ -174,7 +174,7 @@ TEST(PodGroups, TakeNoPodOfAnotherSchedulerOrNamespace) {
   elsewhere.replace(elsewhere.find("namespace: ns"), 13, "namespace: n2");
   loaded = load("", pod_group("") + elsewhere);
   EXPECT_EQ(gang_of(loaded), ". 1 pod");
-  EXPECT_EQ(texts(loaded.warnings),
+  EXPECT_EQ(texts(loaded.errors),
             "1 pod without a node waits for a PodGroup that is not in the input or was refused: "
             "n2/g (annotation pod-group-name)\n");
 }

@@ -34,7 +34,8 @@ const std::string kJobSet = "apiVersion: jobset.x-k8s.io/v1alpha2\nkind: JobSet"
 /// The warnings about keys, a line each.
 std::string unknown_keys(const std::string& objects) {
   std::string lines;
-  for (const Error& warning : load("", objects).warnings) {
+  // In the state of a cluster, each of them is a warning.
+  for (const Error& warning : load(objects).warnings) {
     const bool about_keys = warning.message.find("unknown key") != std::string::npos;
     if (about_keys) lines += warning.where.field + ": " + warning.message + "\n";
   }
@@ -156,6 +157,13 @@ TEST(UnknownFields, AreNamedWithTheNearestRightName) {
     SCOPED_TRACE(c.name);
     EXPECT_EQ(unknown_keys(c.object), c.warnings);
   }
+}
+
+TEST(UnknownFields, AreErrorsInARequestIfTheyCouldChangeTheAnswer) {
+  const ingest::Loaded misspelled = load("", job(", paralelism: 8"));
+  EXPECT_THAT(texts(misspelled.errors), testing::HasSubstr("spec.paralelism: unknown key"));
+  EXPECT_TRUE(misspelled.to_place.empty());
+  EXPECT_EQ(load("", job(", ttlSecondsAfterFinishd: 8")).to_place.size(), 1U);
 }
 
 const UnknownCase kRight[] = {

@@ -76,8 +76,9 @@ TEST(Kinds, MistakesAreNamedAndTheRestGoesOn) {
 TEST(Kinds, SamplesGiveTheirStatedReadings) {
   const std::map<std::string, std::string> readings = {
       {"03-jobset-two-level",
-       "2(coordinator 1/1, trainer 3(trainer-replica-0 16/16=gpu.clique, trainer-replica-1 "
-       "16/16=gpu.clique, trainer-replica-2 16/16=gpu.clique)~superpod)"},
+       "2(coordinator 1/1, trainer 3(trainer-replica-0 16/16!gpu.clique=gpu.clique, "
+       "trainer-replica-1 "
+       "16/16!gpu.clique=gpu.clique, trainer-replica-2 16/16!gpu.clique=gpu.clique)~superpod)"},
       {"05-lws-joint-group",
        "2(leader 1/1, worker 4/4)!gpu.clique; 2(leader 1/1, worker 4/4)!gpu.clique; 2(segment-0 "
        "2(leader 1/1, workers 3/3), segment-1 4/4)"},
@@ -166,7 +167,9 @@ TEST(Kinds, RandomManifestsGiveErrorsOrTreesThatOurReadersAccept) {
     SCOPED_TRACE(text);
     const Grouped grouped(text, in_dialect(static_cast<config::Dialect>(random() % 2)));
     std::string written;
-    write_kai_objects(grouped.report.gangs, {}, [&](const nlohmann::ordered_json& item) {
+    write_kai_objects(grouped.report.gangs, {}, [&](nlohmann::ordered_json item) {
+      // A PodGroup gets its owner's annotations, also those for levels that KAI would drop.
+      item["metadata"].erase("annotations");
       written += item["kind"] == "Pod" ? "" : item.dump() + "\n";
     });
     for (const auto& [draft, workload] : grouped.report.gangs) {

@@ -62,7 +62,7 @@ TEST(Dropped, PodsOfGroupsAndOfUnreadKindsAreNamedAndNotPlaced) {
     SCOPED_TRACE(c.name);
     const ingest::Loaded loaded = load("", c.pod);
     EXPECT_EQ(keys(loaded, loaded.to_place), c.to_place);
-    const std::string warnings = texts(loaded.warnings);
+    const std::string warnings = texts(loaded.errors) + texts(loaded.warnings);
     if (*c.warning == '\0') {
       EXPECT_EQ(warnings, "");
     } else {
@@ -142,9 +142,8 @@ TEST(Dropped, AForeignSchedulingGateIsNamed) {
       load("",
            "apiVersion: batch/v1\nkind: Job\nmetadata: {namespace: ns, name: a}\nspec: {template: "
            "{spec: {schedulingGates: [{name: x.io/g}], containers: [{name: c}]}}}\n");
-  EXPECT_EQ(job.inventory.workloads.at(0).held_by, "") << "its pods are made when it is admitted";
-  EXPECT_THAT(job.inventory.workloads[0].not_honoured,
-              ::testing::ElementsAre("scheduling gate x.io/g"));
+  EXPECT_EQ(job.inventory.workloads.at(0).held_by, "scheduling gate x.io/g of its pod template");
+  EXPECT_THAT(job.inventory.workloads[0].not_honoured, ::testing::IsEmpty());
 }
 
 std::string host_node(const std::string& name, const std::string& host, const std::string& pods) {

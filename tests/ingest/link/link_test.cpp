@@ -169,7 +169,7 @@ const LinkCase kLinks[] = {
      "", "-", "-", "p!workload/w", "ns/w"},
     {"LonePodIsAGangOfOne", "", pod("p"), "ns/pod-p", "-", "-"},
     {"BoundLonePodIsUse", "", pod("p", "", "x"), "-", "-", "p"},
-    {"UnboundPodOfAnAbsentJobIsNotPlaced", "", pod("p", owned("Job", "a", "u1")), "-", "-", "-"},
+    {"UnboundPodOfAnAbsentJobIsNotPlaced", pod("p", owned("Job", "a", "u1")), "", "-", "-", "-"},
     {"PodOfAPodGroupIsNoGangOfItsOwn", "", pod("p", "labels: {kueue.x-k8s.io/pod-group-name: g}"),
      "ns/podgroup-g", "-", "-"},
 };
@@ -257,12 +257,12 @@ TEST_P(Ended, JobsEndTheirWorkload) {
 INSTANTIATE_TEST_SUITE_P(Link, Ended, ::testing::ValuesIn(kEnded),
                          [](const auto& tested) { return std::string(tested.param.name); });
 
-TEST(Link, CountsPodsThatAreNotPlacedInOneWarningEach) {
+TEST(Link, CountsPodsThatAreNotPlacedInOneMessageEach) {
   const ingest::Loaded loaded =
       load("", pod("p", owned("Job", "a", "u1")) + pod("q", owned("Job", "a", "u1")) +
                    pod("r", "labels: {kueue.x-k8s.io/pod-group-name: g}") +
                    pod("s", owned("ReplicaSet", "d", "u2")));
-  EXPECT_EQ(texts(loaded.warnings),
+  EXPECT_EQ(texts(loaded.errors),
             "2 pods without a node belong to workloads that are not in the input and are not "
             "placed: job/a\n");
 }

@@ -206,7 +206,7 @@ const std::vector<SlurmCase> kJobCases = {
     {"named", sbatch("-a 1-9 --qos=x --site-plugin=1"), "n[1-4] 1 x 1/0/0", "--array, --qos, --site-plugin"},
     {"behind a command", sbatch("-N2\ndate\n#SBATCH -N3"), "n[1-4] 2 x 1/0/0", "b:5: has no effect"},
     {"only behind a command", {kSite, "#!/bin/sh\ndate\n#SBATCH -N3"}, "n[1-4] 1 x 1/0/0", "b:3: has no effect"},
-    {"hetjob", sbatch("-N2\n#SBATCH hetjob\n#SBATCH -N3"), "n[1-4] 2 x 1/0/0", "heterogeneous"},
+    {"hetjob", sbatch("-N2\n#SBATCH hetjob\n#SBATCH -N3"), "Invalid", "heterogeneous"},
     {"partition down", sbatch("-p off"), "n1 1 x 1/0/0", "not up"},
     {"C141", sbatch("-N40 --segment=16"), "Invalid", "b:3: SlurmJob slurm/b: --segment: Invalid value: \"16\": must divide"},
     {"too long", sbatch("-t 24:00:01"), "Invalid", "allows 1440 minutes"},

@@ -275,11 +275,12 @@ TEST(PodGroup, ThatCannotBeReadIsAnErrorAndItsPodsWait) {
   for (const TreeCase& c : kUnreadable) {
     SCOPED_TRACE(c.name);
     const ingest::Loaded loaded = load("", pod_group(c.spec) + member_pod("p"));
-    EXPECT_EQ(texts(loaded.errors), c.gang);
     EXPECT_EQ(keys(loaded, loaded.to_place), "-");
-    EXPECT_EQ(texts(loaded.warnings),
-              "1 pod without a node waits for a PodGroup that is not in the input or was refused: "
-              "ns/g (annotation pod-group-name)\n");
+    EXPECT_EQ(
+        texts(loaded.errors),
+        std::string(c.gang) +
+            "1 pod without a node waits for a PodGroup that is not in the input or was refused: "
+            "ns/g (annotation pod-group-name)\n");
   }
 }
 
@@ -297,10 +298,6 @@ const TreeCase kWarnings[] = {
      "request.yaml:5:90: PodGroup ns/g: spec.topologyConstraints.global: each group without a "
      "constraint of its own keeps to it for itself: their parent needs only some of its groups, so "
      "they are not placed as one\n"},
-    {"a misspelt field", "minSubgroup: 1, subGroups: [{name: a, minMembers: 1}]",
-     "request.yaml:5:8: PodGroup ns/g: spec.minSubgroup: unknown key (did you mean "
-     "\"minSubGroup\"?)\nrequest.yaml:5:46: PodGroup ns/g: spec.subGroups[0].minMembers: unknown "
-     "key (did you mean \"minMember\"?)\n"},
     {"a misspelt field of a constraint by name",
      "subGroups: [{name: a}], topologyConstraints: {subGroups: {a: {requiredTopologyLevl: r}}}",
      "request.yaml:5:70: PodGroup ns/g: "

@@ -360,7 +360,7 @@ TEST(AllFeatures, HoldTogetherWithResubmission) {
     chain_large_jobs(story);
     return story.simulate();
   });
-  check_random_stories(30, [](Story& story) {
+  check_random_stories(50, [](Story& story) {
     chain_large_jobs(story);
     return serve_story(story, 20'000, 7);
   });

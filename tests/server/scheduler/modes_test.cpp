@@ -125,6 +125,8 @@ class World {
     }
     state_ += volumes_of("default") + volumes_of("other");
     for (int i = 0; i < 8; ++i) jobs_.push_back(draw_pod("j" + std::to_string(i)));
+    // A server orders them by their arrival, and files without times by their names.
+    std::ranges::stable_sort(jobs_, {}, &Pod::namespace_name);
   }
 
   /// Returns how many jobs start.
