@@ -91,7 +91,8 @@ def has_only_predated_findings(report: str) -> bool:
     return bool(found) and all(each and f"{each[1]} {each[2]}" in PREDATED for each in found)
 
 
-def findings(group: Group) -> str:
+def findings(group: Group, changed: set[Path] | None) -> str:
+    """Also compiles each file alone, or only the changed ones if those are given."""
     flags = [*group.flags, library_flag()]
     tidy = [TIDY, "--quiet", "--checks=-bugprone-suspicious-include"]
     if group.source.is_relative_to(ROOT / "bench"):
@@ -100,7 +101,8 @@ def findings(group: Group) -> str:
     commands = [[*tidy, str(group.source), "--", *flags]]
     if not group.members[0].is_relative_to(ROOT / "tests"):
         alone = [CLANG, "-fsyntax-only", "-Wunused", "-Werror", *flags]
-        commands += [[*alone, str(each)] for each in group.members if each != group.source]
+        files = [each for each in group.members if changed is None or each in changed]
+        commands += [[*alone, str(each)] for each in files if each != group.source]
     found = ""
     for command in commands:
         done = subprocess.run(command, capture_output=True, text=True)
@@ -110,12 +112,12 @@ def findings(group: Group) -> str:
     return found
 
 
-def check(group: Group, rules: str) -> str:
+def check(group: Group, rules: str, changed: set[Path] | None) -> str:
     """Prints the findings, and returns the outcome."""
     mark = CACHE / group.key(rules)
     if mark.exists():
         return "cached"
-    found = findings(group)
+    found = findings(group, changed)
     outcome = "failed" if found else "clean"
     if outcome == "clean":
         mark.touch()
@@ -142,11 +144,11 @@ def main() -> int:
         for group in groups(options.build.resolve())
         if any(each.is_relative_to(path) for each in group.members for path in paths)
     ]
-    if options.commits:
-        changed = changed_files(options.commits)
+    changed = changed_files(options.commits) if options.commits else None
+    if changed is not None:
         chosen = [group for group in chosen if changed.intersection(group.files())]
     with ThreadPoolExecutor(options.jobs) as pool:
-        outcomes = list(pool.map(lambda group: check(group, rules), chosen))
+        outcomes = list(pool.map(lambda group: check(group, rules, changed), chosen))
     counts = (f"{outcomes.count(each)} {each}" for each in ("cached", "clean", "failed"))
     print(f"clang-tidy: {len(chosen)} groups: {', '.join(counts)}")
     return int("failed" in outcomes)

@@ -5,6 +5,8 @@
 // only in part use one more resource, which stands for their union.
 #pragma once
 
+#include <algorithm>
+#include <cstdint>
 #include <map>
 #include <set>
 #include <vector>

@@ -82,8 +82,7 @@ std::vector<KindReader> make_kinds() {
   const std::vector<std::string_view> v1alpha1 = {"v1alpha1"}, v1alpha2 = {"v1alpha2"}, v2 = {"v2"},
                                       v2alpha2 = {"v2alpha2"};
   const std::vector<std::string_view> of_devices = {"v1alpha3", "v1beta1", "v1beta2", "v1"};
-  constexpr HeaderParts kIdentity = HeaderParts::kIdentity;
-  constexpr HeaderParts kAll = HeaderParts::kAll;
+  using enum HeaderParts;
   constexpr KindRole kOther = KindRole::kOther;
   return {
       {"", "Node", v1, false, kIdentity, kOther, read_node, shelf<nodes>()},

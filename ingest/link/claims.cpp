@@ -192,6 +192,17 @@ bool has_needs(const ReadContext& context, const core::Workload& workload) {
   return !context.devices.only_for_claims.empty();
 }
 
+/// All pods that name a ResourceClaim must be on the node that it will be allocated on.
+void join_other_users(const PodSetsByName& unallocated, core::Workload& workload) {
+  for (const auto& [claim, pod_sets] : unallocated) {
+    workload.sibling_rules.push_back(
+        {.kind = core::SiblingRule::Kind::kTogether,
+         .level = topology::hostname_label(),
+         .selector = {core::label_is(core::kUsesKey, "the shared ResourceClaim " + claim)},
+         .pod_sets = {pod_sets.begin(), pod_sets.end()}});
+  }
+}
+
 void limit_locks(core::Workload& workload) {
   std::set<std::uint32_t> locks;
   for (const solver::PodSet& pod_set : workload.gang.pod_sets) {
@@ -303,13 +314,7 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
   if (!domains.empty()) std::erase(workload.not_honoured, kGroupClaimsPhrase);
   add_sibling_rules(context, workload);
   add_volume_rules(context, workload);
-  for (const auto& [claim, pod_sets] : unallocated) {
-    workload.sibling_rules.push_back(
-        {.kind = core::SiblingRule::Kind::kTogether,
-         .level = topology::hostname_label(),
-         .selector = {core::label_is(core::kUsesKey, "the shared ResourceClaim " + claim)},
-         .pod_sets = {pod_sets.begin(), pod_sets.end()}});
-  }
+  join_other_users(unallocated, workload);
   if (profile.compute_domain_placement && domains.size() == 1 && !claimed.empty())
     workload.claimed_domain = workload.namespace_name + "/" + claimed;
 }

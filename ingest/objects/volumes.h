@@ -8,6 +8,7 @@
 
 #include "ingest/devices/records.h"
 #include "ingest/fields/object_header.h"
+#include "model/document/value.h"
 
 namespace tessera::ingest {
 

@@ -258,7 +258,8 @@ class Chart(ClusterCase):
             pod = manifest("v1", "Pod", "p", namespace, spec=spec)
             pod["metadata"]["ownerReferences"] = owners
             path = collection_of(pod) + "?dryRun=All"
-            if self.api.code("POST", path, pod) == 503:  # The policy is still being loaded.
+            # The guard refuses the pod, or the policy is still being loaded.
+            if self.api.code("POST", path, pod) in (403, 503):
                 return None
             return self.api.call("POST", path, pod)["spec"].get("schedulingGates", [])
 
@@ -267,8 +268,8 @@ class Chart(ClusterCase):
         daemons = {"apiVersion": "apps/v1", "kind": "DaemonSet", "name": "d", "uid": "1"}
         self.assertCountEqual(gates(managed, schedulingGates=[other]), [other, GATE])
         self.assertEqual(gates(managed, schedulingGates=[GATE]), [GATE])
-        self.assertEqual(gates(managed, nodeName="somewhere"), [])
-        self.assertEqual(gates(managed, [daemons]), [])
+        self.assertIsNone(gates(managed, nodeName="somewhere"))
+        self.assertEqual(gates(managed, [daemons], gpus=0), [])
         self.assertEqual(gates(self.namespace), [])
 
     @needs_kubernetes(34, "MutatingAdmissionPolicy")

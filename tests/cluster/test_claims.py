@@ -75,7 +75,7 @@ class Claims(ClusterCase):
         )
 
         def is_gated():
-            is_loaded = self.api.code("POST", *trial) != 503
+            is_loaded = self.api.code("POST", *trial) not in (403, 503)
             return is_loaded and self.api.call("POST", *trial)["spec"].get("schedulingGates")
 
         self.until("the policy", is_gated)

@@ -85,9 +85,6 @@ class Combination:
         selectors = [{"cel": {"expression": self.term()}} for _ in range(pick([0, 1, 1, 2]))]
         return {"deviceClassName": pick(list(self.classes)), "selectors": selectors, **amount}
 
-    def has_two_sets(self):
-        return len({(each["deviceClassName"], str(each["selectors"])) for each in self.probe}) > 1
-
 
 @needs_kubernetes(34, DEVICES)
 class Devices(ClusterCase):
@@ -142,7 +139,9 @@ class Devices(ClusterCase):
                 if not self.is_bound(pod):
                     self.api.delete(path_of(pod))
         probes = [self.add_claiming_pod(each, "probe", each.probe, "gate") for each in batch]
-        from_list = [self.tessera_places(pod) for pod in probes]
+        names = self.tessera("schedule", "--live", "--with-waiting", "-o", "pods", code=None)
+        placed = {line.split()[1] for line in names.splitlines() if line.endswith("-n01.node")}
+        from_list = [f"pod/{name_of(pod)}" in placed for pod in probes]
         replica = self.serve()
         released = [self.is_let_go(pod) for pod in probes]
         self.assertEqual(from_list, released)
@@ -151,21 +150,12 @@ class Devices(ClusterCase):
             self.api.patch(pod, {"spec": {"schedulingGates": None}})
             yield each, is_out, self.is_bound(pod)
 
-    def tessera_places(self, pod):
-        """Asks `schedule --live` about a copy of the pod."""
-        spec = pod["spec"] | {"schedulingGates": []}
-        copy = self.queue_file(manifest("v1", "Pod", "copy", self.namespace, spec=spec))
-        return "Placed" in self.tessera("schedule", "--live", "-f", copy, code=None)
-
     def test_a_pod_is_released_exactly_when_kube_scheduler_can_bind_it(self):
         counts = collections.Counter()
         claims = self.path(DEVICES, "ResourceClaim")
         for first in range(0, COMBINATIONS, AT_ONCE):
             batch = list(map(Combination, range(first, min(first + AT_ONCE, COMBINATIONS))))
             for each, is_out, is_bound in self.compare(batch):
-                if is_out and not is_bound and each.has_two_sets():
-                    counts["too hopeful"] += 1
-                    continue
                 if is_bound and not is_out and each.memory:
                     counts["too cautious"] += 1
                     continue
@@ -175,6 +165,5 @@ class Devices(ClusterCase):
                 self.api.delete(self.created.pop())
             self.until("the claims to go", lambda: not self.api.items(claims))
         print(dict(counts))
-        self.assertLessEqual(counts["too hopeful"], COMBINATIONS * 0.15)
         self.assertLessEqual(counts["too cautious"], COMBINATIONS * 0.1)
         self.assertGreaterEqual(min(counts["bound"], counts["held"]), COMBINATIONS * 0.2)

@@ -171,7 +171,7 @@ class Server(ManualCase):
         self.manual("kubectl get nodes,topologies", ours)
         self.manual("kubectl get workloads -A -o json", ours)
         few = {"--windows 6": "--windows 3"}  # This history has four jobs.
-        self.assertIn("backfill", self.manual("tessera simulate -C cluster.json ", few))
+        self.assertIn("general", self.manual("tessera simulate -C cluster.json ", few))
 
 
 class Load(ManualCase):

@@ -43,7 +43,9 @@ class ReadOnly(ClusterCase):
         self.assertIn(self.rack, tessera("rackmap"))
         self.assertIn(self.rack, tessera("topology", "show"))
         self.assertIn("giant", tessera("explain", "job/giant", "-n", self.namespace, code=6))
-        self.assertIn(f"{self.rack}-n0", tessera("schedule", "-f", request, "-o", "pods"))
+        tessera("schedule", "-f", request, code=8)  # This user cannot read the chart's queue files.
+        pods = tessera("schedule", "-f", request, "-o", "pods", "--ignore-quota")
+        self.assertIn(f"{self.rack}-n0", pods)
         self.assert_only_reads()
 
     def test_compare_keeps_the_topology_requests_of_jobs_with_gangs(self):

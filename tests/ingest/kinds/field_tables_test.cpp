@@ -160,10 +160,10 @@ TEST(UnknownFields, AreNamedWithTheNearestRightName) {
 }
 
 TEST(UnknownFields, AreErrorsInARequestIfTheyCouldChangeTheAnswer) {
-  const ingest::Loaded misspelled = load("", job(", paralelism: 8"));
+  const ingest::Loaded misspelled = load("", job(", paralelism: 8", "", ""));
   EXPECT_THAT(texts(misspelled.errors), testing::HasSubstr("spec.paralelism: unknown key"));
   EXPECT_TRUE(misspelled.to_place.empty());
-  EXPECT_EQ(load("", job(", ttlSecondsAfterFinishd: 8")).to_place.size(), 1U);
+  EXPECT_EQ(load("", job(", ttlSecondsAfterFinishd: 8", "", "")).to_place.size(), 1U);
 }
 
 const UnknownCase kRight[] = {
