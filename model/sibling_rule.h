@@ -45,6 +45,8 @@ struct SiblingRule {
   // These four are the fields of a topology spread constraint.
   std::int64_t max_skew = 0, min_domains = 0;
   bool honors_affinity = true, honors_taints = false;
+  /// With kRepelled, the term also selects the pods that have it.
+  bool is_mutual = false;
   /// With kTogether, a gang without siblings prefers a domain with room for so many GPUs.
   std::int64_t expected_gpus = 0;
   std::vector<std::string> pod_sets = {};    // If it is empty, the rule binds all pod sets.

@@ -91,6 +91,28 @@ std::int64_t pods_with_labels(const SiblingRule& rule, const Workload& workload,
   return pods;
 }
 
+bool has_labels(const SiblingRule& rule, const PodRecord& pod) {
+  return std::ranges::all_of(rule.selector, [&](const LabelRequirement& each) {
+    return is_met_by(each, written_label(rule, pod.labels.of_pods.view(), pod.labels.of_job.view(),
+                                         each.key.view()));
+  });
+}
+
+std::vector<SiblingRule> reversed(const std::vector<SiblingRule>& rules,
+                                  const std::string& namespace_name,
+                                  const auto& selects_own_labels) {
+  std::vector<SiblingRule> all;
+  for (const SiblingRule& term : rules) {
+    if (!term.avoids()) continue;
+    SiblingRule& reverse =
+        all.emplace_back(SiblingRule{RuleKind::kRepelled, true, term.level, term.selector});
+    reverse.namespaces = term.namespaces.empty() ? std::vector{namespace_name} : term.namespaces;
+    reverse.is_mutual =
+        lists_namespace(term, namespace_name, namespace_name) && selects_own_labels(term);
+  }
+  return all;
+}
+
 }  // namespace
 
 bool is_met_by(const LabelRequirement& requirement, LabelValue value) {
@@ -137,20 +159,24 @@ bool selects(const SiblingRule& rule, const PodRecord& pod) {
   const auto has_it = [&] { return has_term(pod.rules, pod.namespace_name, "", rule); };
   if (selects_holders(rule)) return has_it();
   if (rule.kind == RuleKind::kLocked && has_it()) return false;
-  return std::all_of(rule.selector.begin(), rule.selector.end(), [&](const LabelRequirement& each) {
-    return is_met_by(each, written_label(rule, pod.labels.of_pods.view(), pod.labels.of_job.view(),
-                                         each.key.view()));
-  });
+  return has_labels(rule, pod);
 }
 
 bool reaches(const SiblingRule& rule, std::string_view own_namespace, std::string_view other) {
   return rule.kind == RuleKind::kRepelled || lists_namespace(rule, own_namespace, other);
 }
 
-SiblingRule reversed(const SiblingRule& term, const std::string& namespace_name) {
-  SiblingRule reverse{RuleKind::kRepelled, true, term.level, term.selector};
-  reverse.namespaces = term.namespaces.empty() ? std::vector{namespace_name} : term.namespaces;
-  return reverse;
+std::vector<SiblingRule> reversed_terms(const Workload& workload) {
+  return reversed(workload.sibling_rules, workload.namespace_name, [&](const SiblingRule& term) {
+    return std::ranges::all_of(workload.gang.pod_sets, [&](const solver::PodSet& each) {
+      return !term.binds(each.name) || pods_with_labels(term, workload, each, 1) > 0;
+    });
+  });
+}
+
+std::vector<SiblingRule> reversed_terms(const PodRecord& pod) {
+  return reversed(pod.rules, pod.namespace_name,
+                  [&](const SiblingRule& term) { return has_labels(term, pod); });
 }
 
 std::vector<std::string> repelled_pod_sets(const SiblingRule& reverse, const Workload& workload) {
@@ -158,7 +184,7 @@ std::vector<std::string> repelled_pod_sets(const SiblingRule& reverse, const Wor
   if (!lists_namespace(reverse, {}, workload.namespace_name)) return names;
   for (const solver::PodSet& each : workload.gang.pod_sets) {
     if (pods_with_labels(reverse, workload, each, 1) > 0 &&
-        selected_pods(reverse, workload, each, 1) == 0)
+        !(reverse.is_mutual && selected_pods(reverse, workload, each, 1) > 0))
       names.push_back(each.name);
   }
   return names;
@@ -184,7 +210,7 @@ bool has_required_rule(const Workload& workload) {
 std::string counting_key(const SiblingRule& rule) {
   std::string key = rule.level.str() + (rule.kind == SiblingRule::Kind::kShare ? "\n+" : "\n-");
   if (rule.kind == RuleKind::kLocked) key += "locked";
-  if (rule.kind == RuleKind::kRepelled) key += "holders";
+  if (rule.kind == RuleKind::kRepelled) key += rule.is_mutual ? "mutual" : "holders";
   for (const std::string& name : rule.namespaces) key.append(" ").append(name);
   for (const LabelRequirement& each : rule.selector) {
     key.append("\n").append(each.key.view()).append(" ") +=

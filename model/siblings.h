@@ -25,9 +25,11 @@ bool selects(const SiblingRule& rule, const PodRecord& pod);
 
 /// Returns true if a gang of `own_namespace` can have siblings in `other` under this rule.
 bool reaches(const SiblingRule& rule, std::string_view own_namespace, std::string_view other);
-/// Returns the rule kRepelled for an anti-affinity of a pod in that namespace.
-SiblingRule reversed(const SiblingRule& term, const std::string& namespace_name);
-/// Returns the pod sets that such a rule keeps away. Those with the same term have their own rule.
+/// Returns a rule kRepelled for each anti-affinity of the gang or pod.
+std::vector<SiblingRule> reversed_terms(const Workload& workload);
+std::vector<SiblingRule> reversed_terms(const PodRecord& pod);
+/// Returns the pod sets that such a rule keeps away. If it is mutual, those with the same term have
+/// their own rule.
 std::vector<std::string> repelled_pod_sets(const SiblingRule& reverse, const Workload& workload);
 /// Returns the values that the labels of the gang's pods have. Each selector that selects one of
 /// these pods with the operator `In` lists one of them.

@@ -287,6 +287,11 @@ bool derives_from_samples(std::span<const NodeRecord> nodes) {
   return choice.family == nullptr || (choice.family->ordered && choice.passed_over.empty());
 }
 
+Symbol clique_label() {
+  static const Symbol kLabel(kClique);
+  return kLabel;
+}
+
 bool is_nvlink_label(Symbol label) {
   return label.view() == kClique ||
          std::any_of(families().begin(), families().end(),

@@ -35,6 +35,8 @@ std::vector<Symbol> nesting_keys(const Labels& labels);
 /// get: no other values, and not how many nodes are alike.
 bool derives_from_samples(std::span<const NodeRecord> nodes);
 
+/// Returns nvidia.com/gpu.clique.
+Symbol clique_label();
 bool is_nvlink_label(Symbol label);
 
 /// The label of the level that stands for NVLink domains: the clique, else the finest rack.

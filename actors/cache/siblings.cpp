@@ -74,9 +74,8 @@ const DomainCounts& Siblings::counts(const std::string& namespace_name, const Si
 std::vector<const SiblingRule*> Siblings::terms_about(const Workload& workload) {
   if (!terms_) {
     terms_.emplace();
-    for (const auto& [id, gang] : gangs_)
-      count_terms(gang.workload->sibling_rules, gang.workload->namespace_name, 1);
-    for (const PodPtr& pod : pods_) count_terms(pod->rules, pod->namespace_name, 1);
+    for (const auto& [id, gang] : gangs_) count_terms(reversed_terms(*gang.workload), 1);
+    for (const PodPtr& pod : pods_) count_terms(reversed_terms(*pod), 1);
   }
   std::vector<const SiblingRule*> found;
   if (terms_->empty()) return found;
@@ -90,18 +89,15 @@ std::vector<const SiblingRule*> Siblings::terms_about(const Workload& workload) 
   return found;
 }
 
-void Siblings::count_terms(const std::vector<SiblingRule>& rules, const std::string& namespace_name,
-                           int sign) {
+void Siblings::count_terms(const std::vector<SiblingRule>& rules, int sign) {
   const auto asks_for_one_value = [](const topology::LabelRequirement& each) {
     return each.op == topology::LabelOperator::kIn && each.values.size() == 1;
   };
   for (const SiblingRule& rule : rules) {
-    if (!terms_ || !rule.avoids()) continue;
     const auto asking = std::ranges::find_if(rule.selector, asks_for_one_value);
     const std::string value = asking == rule.selector.end() ? "" : asking->values[0].str();
     std::map<std::string, Term>& alike = (*terms_)[value];
-    const Term term{reversed(rule, namespace_name)};
-    const auto own = alike.try_emplace(counting_key(term.reverse), term).first;
+    const auto own = alike.try_emplace(counting_key(rule), Term{rule}).first;
     own->second.holders += sign;
     if (own->second.holders <= 0) alike.erase(own);
     if (alike.empty()) terms_->erase(value);
@@ -121,7 +117,7 @@ void Siblings::for_each_tally(const std::string& namespace_name,
 
 void Siblings::note(const Admitted& gang, int sign) {
   const Workload& workload = *gang.workload;
-  count_terms(workload.sibling_rules, workload.namespace_name, sign);
+  if (terms_) count_terms(reversed_terms(workload), sign);
   if (tallies_.empty()) return;
   for_each_tally(workload.namespace_name, [&](Tally& tally) {
     tally.counts.add(tally.rule, workload, *gang.admission, node_of_, sign);
@@ -129,7 +125,7 @@ void Siblings::note(const Admitted& gang, int sign) {
 }
 
 void Siblings::note(const PodRecord& pod, int sign) {
-  count_terms(pod.rules, pod.namespace_name, sign);
+  if (terms_) count_terms(reversed_terms(pod), sign);
   if (tallies_.empty()) return;
   for_each_tally(pod.namespace_name, [&](Tally& tally) { count(pod, sign, tally); });
 }

@@ -43,7 +43,7 @@ class Siblings {
 
   /// The result is valid until the next call of any member.
   const DomainCounts& counts(const std::string& namespace_name, const SiblingRule& rule);
-  /// Returns the reversed() anti-affinities of all gangs and pods that may select the workload.
+  /// Returns the reversed_terms() of all gangs and pods that may select the workload.
   std::vector<const SiblingRule*> terms_about(const Workload& workload);
   void note(const Admitted& gang, int sign);
   void note(const PodRecord& pod, int sign);
@@ -64,8 +64,7 @@ class Siblings {
   using Terms = std::unordered_map<std::string, std::map<std::string, Term>>;
 
   void count(const PodRecord& pod, int sign, Tally& tally);
-  void count_terms(const std::vector<SiblingRule>& rules, const std::string& namespace_name,
-                   int sign);
+  void count_terms(const std::vector<SiblingRule>& rules, int sign);
   void for_each_tally(const std::string& namespace_name, const std::function<void(Tally&)>& visit);
 
   const Gangs& gangs_;

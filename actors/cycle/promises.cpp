@@ -75,11 +75,10 @@ void Promises::confirm_evicted_siblings(const Workload& gang) {
              });
     };
     const auto repels_gang = [&](const SiblingRule& rule) {
-      return rule.avoids() &&
-             !repelled_pod_sets(reversed(rule, victim.namespace_name), gang).empty();
+      return !repelled_pod_sets(rule, gang).empty();
     };
     return std::ranges::any_of(gang.sibling_rules, selects_victim) ||
-           std::ranges::any_of(victim.sibling_rules, repels_gang);
+           std::ranges::any_of(reversed_terms(victim), repels_gang);
   });
 }
 

@@ -119,7 +119,7 @@ static_assert(kNames<SiblingRule::Kind>.size() == values_up_to(SiblingRule::Kind
 
 template <>
 inline constexpr auto kFields<SiblingRule> = fields<SiblingRule>(
-    field("expectedGpus", &SiblingRule::expected_gpus),
+    left_out(&SiblingRule::is_mutual), field("expectedGpus", &SiblingRule::expected_gpus),
     field("honorsAffinity", &SiblingRule::honors_affinity, true),
     field("honorsTaints", &SiblingRule::honors_taints), field("kind", &SiblingRule::kind),
     field("level", &SiblingRule::level), field("maxSkew", &SiblingRule::max_skew),

@@ -57,16 +57,13 @@ class SiblingCheck {
  private:
   std::map<std::string, SiblingRule> terms_of_running_pods() const {
     std::map<std::string, SiblingRule> terms;
-    const auto add = [&](const std::vector<SiblingRule>& rules, const std::string& namespace_name) {
-      for (const SiblingRule& rule : rules) {
-        if (!rule.avoids()) continue;
-        const SiblingRule reverse = reversed(rule, namespace_name);
-        terms.emplace(counting_key(reverse), reverse);
-      }
+    const auto add = [&](const auto& holder) {
+      for (const SiblingRule& each : reversed_terms(holder))
+        terms.emplace(counting_key(each), each);
     };
-    for (const PodRecord& pod : inventory_.pods) add(pod.rules, pod.namespace_name);
+    for (const PodRecord& pod : inventory_.pods) add(pod);
     for (const Workload& each : inventory_.workloads) {
-      if (each.status.admission) add(each.sibling_rules, each.namespace_name);
+      if (each.status.admission) add(each);
     }
     return terms;
   }

@@ -6,6 +6,7 @@
 #include "actors/planner/evaluation/shared_domain.h"
 #include "model/siblings.h"
 #include "model/slots.h"
+#include "topology/derive.h"
 #include "topology/text/stable_hash.h"
 #include "topology/text/wording.h"
 
@@ -16,10 +17,10 @@ using RuleKind = SiblingRule::Kind;
 
 std::optional<SiblingRule> rule_of_claim(const PlanContext& context, const Workload& workload) {
   if (workload.claimed_domain.empty()) return std::nullopt;
-  const std::optional<Symbol> level = nvlink_level_of(*context.definitions->inventory);
-  if (!level) return std::nullopt;
+  const Symbol level =
+      nvlink_level_of(*context.definitions->inventory).value_or(topology::clique_label());
   SiblingRule rule{
-      RuleKind::kTogether, false, *level, {label_is(kClaimKey, workload.claimed_domain)}};
+      RuleKind::kTogether, false, level, {label_is(kClaimKey, workload.claimed_domain)}};
   for (const solver::PodSet& each : workload.gang.pod_sets) {
     if (claims_channel(each)) rule.pod_sets.push_back(each.name);
   }
@@ -95,9 +96,7 @@ std::vector<SiblingRule> repelling_rules(const PlanContext& context, const Workl
        std::array<const PreemptionState*, 2>{context.preemptions, context.planned}) {
     if (state == nullptr) continue;
     for (const auto& [gang, promised] : state->promises) {
-      for (const SiblingRule& rule : promised.workload->sibling_rules) {
-        if (rule.avoids()) consider(reversed(rule, promised.workload->namespace_name));
-      }
+      for (const SiblingRule& each : reversed_terms(*promised.workload)) consider(each);
     }
   }
   return rules;

@@ -160,8 +160,8 @@ TEST(UnknownFields, AreNamedWithTheNearestRightName) {
 }
 
 TEST(UnknownFields, AreErrorsInARequestIfTheyCouldChangeTheAnswer) {
-  const ingest::Loaded misspelled = load("", job(", paralelism: 8", "", ""));
-  EXPECT_THAT(texts(misspelled.errors), testing::HasSubstr("spec.paralelism: unknown key"));
+  const ingest::Loaded misspelled = load("", job("", ", nodeSelecter: {a: b}"));
+  EXPECT_THAT(texts(misspelled.errors), testing::HasSubstr("spec.nodeSelecter: unknown key"));
   EXPECT_TRUE(misspelled.to_place.empty());
   EXPECT_EQ(load("", job(", ttlSecondsAfterFinishd: 8", "", "")).to_place.size(), 1U);
 }

@@ -43,7 +43,7 @@ const PodCase kPods[] = {
                  owned_by("kubeflow.org/v1", "PyTorchJob")),
      "-", "ns/ring (label scheduling.x-k8s.io/pod-group)"},
     {"an empty mark", waiting_pod("labels: {scheduling.x-k8s.io/pod-group: ''}"), "ns/pod-p", ""},
-    {"a bound pod of a group", waiting_pod("annotations: {pod-group-name: ring}", "nodeName: n"),
+    {"a bound pod of a group", waiting_pod("annotations: {pod-group-name: ring}", "nodeName: n1"),
      "-", ""},
     {"a PyTorchJob", waiting_pod(owned_by("kubeflow.org/v1", "PyTorchJob")), "-",
      "are not placed: pytorchjob/bert"},
