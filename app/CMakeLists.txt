@@ -2,7 +2,7 @@
 # The simulator is a library of its own, so that benchmarks link without the command line.
 tessera_library(tessera_simulate OPTIMIZE 2 FOLDERS simulate+simulate/tune LINK tessera_output)
 target_link_libraries(tessera_simulate PRIVATE nlohmann_json::nlohmann_json Boost::headers)
-foreach(mix mixed llm sweep pretraining campaign)
+foreach(mix mixed locality llm sweep pretraining campaign)
   tessera_embed(tessera_simulate mix_${mix} ${CMAKE_SOURCE_DIR}/examples/mixes/${mix}.yaml)
 endforeach()
 

@@ -53,7 +53,8 @@ void each_number(Figures& figures, const Visit& visit) {
     }
   }
   visit(figures.left_waiting);
-  for (double* share : {&figures.gpu_use_loaded, &figures.useful_share, &figures.training_share}) {
+  for (double* share : {&figures.gpu_use_loaded, &figures.useful_share, &figures.training_share,
+                        &figures.rack_ratio, &figures.fewest_racks_share}) {
     auto bits = std::bit_cast<std::int64_t>(*share);
     visit(bits);
     *share = std::bit_cast<double>(bits);

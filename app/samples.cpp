@@ -151,7 +151,7 @@ void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) 
   CLI::Option* mix = command
                          .add_option("--mix", flags.mix,
                                      "Generate the jobs from a mix instead of reading a trace: "
-                                     "mixed, llm, sweep, pretraining, campaign or a file")
+                                     "mixed, locality, llm, sweep, pretraining, campaign or a file")
                          ->check(named_path())
                          ->excludes("--trace")
                          ->excludes("--rows")

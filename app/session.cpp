@@ -145,17 +145,37 @@ void tell_missing_gpus(const ingest::Loaded& input, const std::vector<std::size_
   }
 }
 
+std::string first_and_others(const std::vector<const core::Workload*>& workloads) {
+  return ingest::full_name(*workloads[0]) +
+         (workloads.size() == 1 ? "" : " and " + std::to_string(workloads.size() - 1) + " more");
+}
+
 /// One note for all workloads whose level comes from a ComputeDomain.
 void tell_compute_domains(const ingest::Loaded& input, const std::vector<std::size_t>& list,
                           Messages& messages) {
   std::vector<const core::Workload*> workloads = decided(input, list);
   std::erase_if(workloads, [](const core::Workload* each) { return each->compute_domain.empty(); });
   if (workloads.empty()) return;
-  const std::string others =
-      workloads.size() == 1 ? "" : " and " + std::to_string(workloads.size() - 1) + " more";
-  messages.note(ingest::full_name(*workloads[0]) + others + ": ComputeDomain " +
-                workloads[0]->compute_domain +
+  messages.note(first_and_others(workloads) + ": ComputeDomain " + workloads[0]->compute_domain +
                 " asks for one NVLink domain, or for few if none is large enough");
+}
+
+/// One note for all workloads whose leader may get another domain than its workers.
+void tell_separate_leaders(const ingest::Loaded& input, const std::vector<std::size_t>& list,
+                           Messages& messages) {
+  std::vector<const core::Workload*> workloads = decided(input, list);
+  std::erase_if(workloads, [](const core::Workload* each) {
+    const std::vector<solver::PodSet>& sets = each->gang.pod_sets;
+    if (each->gang.is_tree() || sets.size() != 2) return true;
+    const std::optional<topology::Symbol> level = sets[0].topology.required;
+    return !level || level == topology::hostname_label() || sets[1].topology.required != level ||
+           std::min(sets[0].count, sets[1].count) != 1 || !sets[0].unit.empty();
+  });
+  if (workloads.empty()) return;
+  const std::vector<solver::PodSet>& sets = workloads[0]->gang.pod_sets;
+  messages.note(first_and_others(workloads) + ": " + sets[0].name + " and " + sets[1].name +
+                " may get different domains of " + sets[0].topology.required.value().str() +
+                "; to share one, give both the same kueue.x-k8s.io/podset-group-name");
 }
 
 /// Node names or domains: folded, or the first few.
@@ -505,6 +525,7 @@ void tell_accounting(const Session& session, const core::ClusterView& cluster,
             .text());
   }
   tell_compute_domains(*session.input, planned, messages);
+  tell_separate_leaders(*session.input, planned, messages);
   for (const std::string& note : session.input->notes) messages.note(note);
   if (cluster.nodes().empty()) messages.note("the input has no nodes");
 }

@@ -8,6 +8,8 @@ Profile default_profile() { return Profile{}; }
 Profile kueue_0_19_profile() {
   Profile profile;
   profile.name = "kueue-0.19";
+  profile.preferred = Algorithm::kBestFit;
+  profile.tree_domains = DomainChoice::kTightest;
   profile.slice_remainder = SliceRemainder::kKueue;
   profile.preferred_affinity = false;
   profile.leader_filters = LeaderFilters::kWorkers;

@@ -38,12 +38,14 @@ inline constexpr std::int64_t kNanosPerHour = 3'600'000'000'000;
 struct Profile {
   std::string name = "default";
   Algorithm required = Algorithm::kBestFit;
-  Algorithm preferred = Algorithm::kBestFit;
+  Algorithm preferred = Algorithm::kCompact;
   Algorithm unconstrained = Algorithm::kLeastFreeCapacity;
+  /// For so many nanoseconds after its arrival, a gang accepts only the fewest preferred domains.
+  std::int64_t locality_wait = 0;
   BalancedPlacement balanced_placement = BalancedPlacement::kOff;
   SliceRemainder slice_remainder = SliceRemainder::kReject;
   bool preferred_affinity = true;
-  DomainChoice tree_domains = DomainChoice::kTightest;
+  DomainChoice tree_domains = DomainChoice::kCompact;
   topology::ElasticSlices elastic_slices = topology::ElasticSlices::kWhole;
   LeaderFilters leader_filters = LeaderFilters::kOwn;
   PodUsage pod_usage = PodUsage::kAll;
@@ -124,7 +126,7 @@ struct Profile {
   }
   /// Kueue's rounds have an order of their own.
   bool needs_other_rounds() const {
-    return (backfill || max_patience > 0) && rounds == Rounds::kKueue;
+    return (backfill || max_patience > 0 || locality_wait > 0) && rounds == Rounds::kKueue;
   }
   bool needs_protected_gpus() const { return successor_window > 0 && protected_gpus == 0; }
   bool contradicts_itself() const {

@@ -44,19 +44,27 @@ ProfileField tuned(ProfileField of_choices) {
 }
 
 std::vector<ProfileField> placement_fields() {
-  const std::vector<std::string> algorithms(topology::kAlgorithmNames.begin(),
-                                            topology::kAlgorithmNames.end());
+  const std::vector<std::string> all(std::from_range, topology::kAlgorithmNames);
+  std::vector<std::string> algorithms = all;
+  std::erase(algorithms, "Compact");  // Without a preferred level, it would equal BestFit.
+  ProfileField wait = in_form(Form::Type::kDuration, number("localityWait", &Profile::locality_wait,
+                                                            {0, 168 * kNanosPerHour}));
+  wait.tried = {0, kNanosPerHour};
   return {
       about(tuned(choice("algorithm.required", &Profile::required, algorithms)),
             "How domains are chosen for a required level (docs/guide/topology.md)."),
-      about(tuned(choice("algorithm.preferred", &Profile::preferred, algorithms)),
+      about(tuned(choice("algorithm.preferred", &Profile::preferred, all)),
             "How domains are chosen for a preferred level."),
       about(tuned(choice("algorithm.unconstrained", &Profile::unconstrained, algorithms)),
             "How domains are chosen without a topology level, and for requests that name slices "
             "only."),
-      about(tuned(choice("algorithm.trees", &Profile::tree_domains,
-                         {"Tightest", "Loosest", "FewestDomains", "WholePrice", "LowestId"})),
+      about(tuned(choice(
+                "algorithm.trees", &Profile::tree_domains,
+                {"Tightest", "Loosest", "FewestDomains", "WholePrice", "LowestId", "Compact"})),
             "Which domain a group of a gang tree tries first."),
+      about(wait,
+            "For this long after its arrival, a gang with a preferred level accepts only as few "
+            "domains as it would need on the empty cluster. It must be 0s with rounds: Kueue."),
       about(tuned(choice("balancedPlacement", &Profile::balanced_placement,
                          {"Off", "WhenFewer", "Kueue"})),
             "Whether a gang with a preferred level is divided evenly among its domains: never, "

@@ -123,7 +123,9 @@ void SettingsReader::resolve_profiles(const std::vector<std::string>& names) {
   for (std::size_t i = built_in; i < made.size(); ++i) {
     if (made[i] && made[i]->needs_other_rounds()) {
       Where where = drafts_[i - built_in].where;
-      where.field += made[i]->backfill ? ".backfill.enabled" : ".preemption.maxPatience";
+      where.field += made[i]->backfill           ? ".backfill.enabled"
+                     : made[i]->max_patience > 0 ? ".preemption.maxPatience"
+                                                 : ".localityWait";
       error({ErrorCode::kInvalidInput, "needs rounds: Sequential", where});
     } else if (made[i] && made[i]->needs_protected_gpus()) {
       Where where = drafts_[i - built_in].where;

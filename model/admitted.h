@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/gang_id.h"
+#include "model/rack_count.h"
 #include "model/workload.h"
 
 namespace tessera::core {
@@ -27,6 +28,7 @@ struct Admitted {
   /// The gang held something already: `admission` says only what it got besides (grown.h).
   bool grows = false;
   std::int64_t since = INT64_MAX;  // when it was admitted, in nanoseconds; INT64_MAX: unknown
+  RackCount racks = {};            // This counts all its pods. Only a plan sets it.
 
   /// Returns the run time that an eviction at `now` would lose at most. It is 0 if a time is
   /// unknown.

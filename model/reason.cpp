@@ -53,6 +53,8 @@ constexpr std::array<ReasonRow, static_cast<std::size_t>(kEnd)> kReasonRows = {{
      "it fits only on hosts that are reserved for another gang"},
     {kPatience, "Patience", "-", "Resources",
      "it could evict other gangs, but first waits for room to come free"},
+    {kLocality, "Locality", "-", "Resources",
+     "it could start on scattered nodes, but first waits for fewer domains"},
     {kInvalid, "Invalid", "TopologyPlacementFailed, Misconfigured", "BadConstraints",
      "the request contradicts itself"},
     {kBypassed, "Bypassed", "-", "-", "a pod has started without Tessera's release"},

@@ -36,6 +36,7 @@ enum class Reason {
   kPreempting,
   kReserved,
   kPatience,
+  kLocality,
   kInvalid,
   // Only a Gang in a cluster has these.
   kBypassed,

@@ -99,6 +99,8 @@ struct Workload {
   std::int64_t checkpoint_interval = 0;
   /// This lowers `preemption.maxPatience` for the gang.
   std::int64_t max_patience = INT64_MAX;
+  /// This replaces the profile's `localityWait`, unless it is negative.
+  std::int64_t locality_wait = -1;
   /// The label tessera.dev/run, which jobs share that continue each other.
   std::string run;
   /// It serves requests, so it has no patience unless it asks, and no end unless it has a limit.

@@ -17,6 +17,7 @@
 #include "model/broken_hosts.h"
 #include "model/gang_facts.h"
 #include "model/life_change.h"
+#include "model/rack_count.h"
 #include "model/reason.h"
 #include "model/replacement.h"
 #include "model/workload.h"
@@ -63,6 +64,7 @@ struct WorkloadState {
 
   // What it holds.
   std::shared_ptr<const Admission> admission;
+  RackCount racks;                  // This is of its last admission, for metrics. It is not stored.
   std::vector<std::string> checks;  // admission checks that the admission needs
   /// The connector has found this check ready. That ends with the admission.
   std::optional<WorkloadCheck> passed_check;

@@ -657,4 +657,13 @@ std::optional<SlotShift> DomainTree::insert(std::span<const Symbol> path, NodeId
   return shift;
 }
 
+DomainRange domains_below(const DomainTree& tree, DomainId domain, int level) {
+  DomainRange run{index(domain), index(domain) + 1};
+  for (int at = tree.level_of(domain); at < level; ++at) {
+    if (run.size() == 0) return {};
+    run = {tree.children(DomainId{run.begin}).begin, tree.children(DomainId{run.end - 1}).end};
+  }
+  return run;
+}
+
 }  // namespace tessera::topology

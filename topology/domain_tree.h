@@ -271,4 +271,7 @@ class DomainTree {
   std::vector<std::uint64_t> heads_;  // of the hostnames behind it, see topology/text/text_order.h
 };
 
+/// The domains of a level at or below a domain.
+DomainRange domains_below(const DomainTree& tree, DomainId domain, int level);
+
 }  // namespace tessera::topology

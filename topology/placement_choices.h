@@ -10,9 +10,10 @@
 
 namespace tessera::topology {
 
-enum class Algorithm : std::uint8_t { kBestFit, kLeastFreeCapacity, kMostFreeCapacity };
+enum class Algorithm : std::uint8_t { kBestFit, kLeastFreeCapacity, kMostFreeCapacity, kCompact };
 /// These are the names of the algorithms in a profile, in the same order.
-inline constexpr std::array kAlgorithmNames = {"BestFit", "LeastFreeCapacity", "MostFreeCapacity"};
+inline constexpr std::array kAlgorithmNames = {"BestFit", "LeastFreeCapacity", "MostFreeCapacity",
+                                               "Compact"};
 enum class BalancedPlacement : std::uint8_t { kOff, kWhenFewer, kKueue };
 enum class LeaderFilters : std::uint8_t { kOwn, kWorkers };  // Kueue issue 15373
 enum class SliceRemainder : std::uint8_t { kReject, kKueue, kSmallerLast };
@@ -27,6 +28,7 @@ enum class DomainChoice : std::uint8_t {
   kFewestDomains,  // one that the gang uses already, else the one that it fills least
   kWholePrice,     // the one where it breaks the fewest domains that nobody uses yet
   kLowestId,       // the first in path order
+  kCompact,        // the tightest of those that hold the most pods in the fewest preferred domains
 };
 
 }  // namespace tessera::topology

@@ -171,15 +171,6 @@ std::optional<RoomNeed> room_need(const solver::Gang& gang, std::size_t pod_set,
   return need;
 }
 
-topology::DomainRange domains_below(const topology::DomainTree& tree, DomainId domain, int level) {
-  topology::DomainRange run{index(domain), index(domain) + 1};
-  for (int at = tree.level_of(domain); at < level; ++at) {
-    if (run.size() == 0) return {};
-    run = {tree.children(DomainId{run.begin}).begin, tree.children(DomainId{run.end - 1}).end};
-  }
-  return run;
-}
-
 topology::DomainRange leaves_below(const topology::DomainTree& tree, DomainId domain) {
   const topology::DomainRange run = domains_below(tree, domain, tree.leaf_level());
   const std::uint32_t first = tree.level(tree.leaf_level()).begin;

@@ -41,9 +41,6 @@ std::optional<RoomNeed> room_need(const solver::Gang& gang, std::size_t pod_set,
 std::pair<std::optional<topology::Symbol>, std::string_view> required_level(
     const solver::Gang& gang, std::size_t pod_set);
 
-/// The domains of a level at or below a domain.
-topology::DomainRange domains_below(const topology::DomainTree& tree, topology::DomainId domain,
-                                    int level);
 /// The leaves at or below a domain.
 topology::DomainRange leaves_below(const topology::DomainTree& tree, topology::DomainId domain);
 

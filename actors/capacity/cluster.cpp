@@ -202,6 +202,10 @@ bool Cluster::update_node(topology::NodeId node, const NodeRecord& before, bool 
   if (!capacity.resize_node(node, before.allocatable, now.allocatable)) return false;
   empty_->resize_node(node, before.allocatable, now.allocatable);
   if (tree_hosts_) tree_hosts_->forget_promises();
+  const auto build = [](const NodeRecord& of) {
+    return std::tie(of.allocatable, of.capacity, of.labels);
+  };
+  if (tree_hosts_ && build(before) != build(now)) tree_hosts_->forget_rooms();
   if (!moves && has_same_place(before, now)) return true;
   by_label_.reset();
   if (moves) tree_hosts_.reset();

@@ -2,8 +2,10 @@
 #include "actors/capacity/tree_hosts.h"
 
 #include <algorithm>
+#include <format>
 
 #include "topology/closed_cells.h"
+#include "topology/nodes/locks.h"
 
 namespace tessera::core {
 
@@ -18,6 +20,23 @@ std::int64_t times_in(const Amounts& room, const Amounts& one) {
     if (amount.value > 0) most = std::min(most, room.get(amount.resource) / amount.value);
   }
   return most;
+}
+
+/// Returns what the node offers once its broken GPUs work again.
+const Amounts& as_built(const topology::NodeRecord& node) {
+  const Symbol gpu = topology::gpu_resource();
+  return node.allocatable.get(gpu) < node.capacity.get(gpu) ? node.capacity : node.allocatable;
+}
+
+bool is_selected(const topology::NodeRecord& node, const TreeHosts::EmptyRoom& asked) {
+  static const std::vector<topology::Toleration> kEveryTaint{
+      {{}, topology::TolerationOperator::kExists, {}, {}, {}}};
+  const auto has_label = [&](const auto& each) {
+    return node.labels.find(each.first) == each.second;
+  };
+  return std::ranges::all_of(asked.flavor.record.node_labels, has_label) &&
+         topology::test_node(node, asked.pods.filter, kEveryTaint).cause ==
+             topology::FilterCause::kNone;
 }
 
 /// Each size of pods must fit host by host, and all of them by their sum.
@@ -133,9 +152,7 @@ std::int64_t TreeHosts::promised(const Promise& asked) {
     for (const std::uint32_t host : all.hosts(level, d)) {
       const topology::NodeRecord& node = nodes_[host];
       serves = serves || !(*asked.barred)[host];
-      const Symbol gpu = topology::gpu_resource();
-      const Amounts& built =
-          node.allocatable.get(gpu) < node.capacity.get(gpu) ? node.capacity : node.allocatable;
+      const Amounts& built = as_built(node);
       if (times_in(built, asked.pods.back().first) > 0) hosts.push_back(&built);
     }
     if (serves && hosts.size() > spares)
@@ -143,6 +160,42 @@ std::int64_t TreeHosts::promised(const Promise& asked) {
   }
   if (promises_.size() == kMostKept) promises_.clear();
   return promises_.emplace_back(asked, most).second;
+}
+
+const TreeHosts::Rooms& TreeHosts::rooms(const EmptyRoom& asked) {
+  constexpr std::size_t kMostRequests = 1024;
+  const Amounts one = topology::without_locks(asked.pods.request);
+  const bool is_alone = std::ranges::any_of(asked.pods.request, [](const topology::Amount& each) {
+    return topology::is_lock(each.resource) && each.resource != topology::domain_lock();
+  });
+  std::string key = std::format("{} {} {} {} ", asked.flavor.record.name, asked.level,
+                                asked.without_spares, is_alone);
+  for (const auto& [resource, amount] : one) key += std::format("{}={} ", resource.id(), amount);
+  if (rooms_.size() >= kMostRequests) rooms_.clear();
+  const auto [at, is_new] = rooms_.try_emplace(key + asked.pods.filter.key());
+  if (!is_new) return at->second;
+  const topology::TopologySpec& topology = asked.flavor.topology.value();
+  const topology::DomainRuns& all = runs(topology);
+  for (std::uint32_t d = 0; d < all.level(asked.level).size(); ++d) {
+    std::int64_t pods = 0;
+    std::map<std::pair<int, std::uint32_t>, std::int64_t> spares_left_out;
+    const auto is_spare = [&](std::uint32_t host) {
+      for (int level = asked.level; asked.without_spares && level < all.level_count(); ++level) {
+        const std::int64_t spares = topology.levels[static_cast<std::size_t>(level)].spares;
+        if (spares > 0 && spares_left_out[{level, all.domain_of(level, host)}]++ < spares)
+          return true;
+      }
+      return false;
+    };
+    for (const std::uint32_t host : all.hosts(asked.level, d)) {
+      const topology::NodeRecord& node = nodes_[host];
+      const std::int64_t slots = is_alone ? 1 : node.allocatable.get(topology::pods_resource());
+      const std::int64_t fit = std::min(slots, times_in(as_built(node), one));
+      if (fit > 0 && is_selected(node, asked) && !is_spare(host)) pods += fit;
+    }
+    if (pods > 0) ++at->second[pods];
+  }
+  return at->second;
 }
 
 }  // namespace tessera::core

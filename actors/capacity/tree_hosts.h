@@ -69,6 +69,19 @@ class TreeHosts {
   /// What a node offers has changed.
   void forget_promises() { promises_.clear(); }
 
+  struct EmptyRoom {
+    const Flavor& flavor;
+    int level = 0;  // of the flavor's topology
+    const solver::PodSet& pods;
+    bool without_spares = false;
+  };
+  /// This maps a number of pods to how many domains take that many. The largest comes first.
+  using Rooms = std::map<std::int64_t, std::int64_t, std::greater<>>;
+  /// Returns what the domains take when they are empty and healthy.
+  const Rooms& rooms(const EmptyRoom& asked);
+  /// The resources or the labels of a node have changed.
+  void forget_rooms() { rooms_.clear(); }
+
  private:
   struct Barred {
     const solver::FlavorView* view;
@@ -81,6 +94,7 @@ class TreeHosts {
   const std::set<std::uint32_t>* deleted_;
   std::map<std::vector<const solver::FlavorView*>, std::vector<topology::CellId>> cells_;
   std::vector<std::pair<Promise, std::int64_t>> promises_;
+  std::map<std::string, Rooms> rooms_;
   std::map<std::string, std::unique_ptr<topology::DomainRuns>> runs_;
   std::map<std::pair<std::string, const solver::FlavorView*>,
            std::vector<std::vector<std::uint32_t>>>

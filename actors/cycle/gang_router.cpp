@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/capacity/planted_bug.h"
+#include "actors/planner/evaluation/locality.h"
 #include "actors/planner/evaluation/sharing.h"
 #include "actors/queues/admission_checks.h"
 #include "model/held_at_start.h"
@@ -340,6 +341,8 @@ Waiting GangRouter::waiting_of(GangId id, const Gang& gang) const {
                   queued == INT64_MIN ? time() : std::min(queued, time())};
   waiting.in_repair =
       !gang.live() && (id == kNoGang ? gang.workload->status.in_repair : gang.in_repair);
+  const bool is_new = !gang.live() && !waiting.in_repair && gang.eviction_began == INT64_MIN;
+  if (is_new) waiting.insists_until = insists_until(*gang.workload, options_.profile, time());
   const bool is_favored = waiting.in_repair && dues_.favors_repair(*gang.workload);
   waiting.recovers =
       is_favored ||

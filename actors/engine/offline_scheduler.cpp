@@ -206,8 +206,11 @@ class OfflineScheduler::State {
       if (options().profile.backfill &&
           !item_of(gang).may_reserve(engine_.planner().context().time()))
         evidence.due = gang.due;
-      add_preemption_advice(engine_.planner().context(), gang, decision, evidence);
-      if (lacks_room_or_quota(decision)) outlook_->explain(gang, decision.reason, evidence);
+      if (gang.insists_until != INT64_MIN) evidence.insists_until = gang.insists_until;
+      if (decision.reason != Reason::kLocality)
+        add_preemption_advice(engine_.planner().context(), gang, decision, evidence);
+      if (lacks_room_or_quota(decision) && !evidence.insists_until)
+        outlook_->explain(gang, decision.reason, evidence);
     }
     const bool advises_quota = std::any_of(
         evidence.remedies.begin(), evidence.remedies.end(),
@@ -370,7 +373,8 @@ class OfflineScheduler::State {
 
   static bool lacks_room_or_quota(const Decision& decision) {
     return decision.outcome == Outcome::kWaits && !decision.preemption && !decision.grows_from &&
-           (!decision.rejections.empty() || decision.reason == Reason::kReserved);
+           (!decision.rejections.empty() || decision.reason == Reason::kReserved ||
+            decision.reason == Reason::kLocality);
   }
 
   /// Returns the rule of the ComputeDomain of a gang that preempts or is placed. For a placed gang,

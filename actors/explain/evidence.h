@@ -218,6 +218,7 @@ struct Evidence {
   std::optional<TreeEvidence> tree;   // of a gang tree, in place of levels
   /// Of a gang tree that is placed: the optional groups that were left out, and why.
   std::vector<TreeEvidence> groups_left_out;
+  std::string growth_obstacle;  // This says why a placed gang tree has no more pods.
   /// Even an empty, healthy host takes only one pod, so pods can be counted as hosts.
   bool whole_hosts = false;
   /// The rule that the gang's ComputeDomain sets. It is absent if the gang was not evaluated, and
@@ -237,8 +238,9 @@ struct Evidence {
   std::optional<EstimatedStart> start;
   std::optional<HeldBack> held_back;
   std::optional<PatientWait> patient;
-  std::optional<std::int64_t> due;  // It cannot reserve hosts until this later time.
-  std::string preemption_limit;     // This says what besides its queue keeps it from evicting.
+  std::optional<std::int64_t> insists_until;  // Waiting describes this.
+  std::optional<std::int64_t> due;            // It cannot reserve hosts until this later time.
+  std::string preemption_limit;  // This says what besides its queue keeps it from evicting.
 };
 
 }  // namespace tessera::core

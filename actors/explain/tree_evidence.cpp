@@ -27,6 +27,21 @@ const FlavorRejection* tree_rejection(const Decision& decision) {
   return at == all.end() || !solver::is_of_tree(at->refusal->obstacle) ? nullptr : &*at;
 }
 
+Evidence explain_growth(const RefusedCase& placed, const Admission& held) {
+  const auto grows = [&](QuotaRule rule) {
+    Allowance unlimited;
+    return placed.planner
+        ->grow(placed.workload(), *placed.queue, placed.worlds->current(), held, rule, unlimited)
+        .placed;
+  };
+  Evidence evidence;
+  evidence.growth_obstacle = !grows(QuotaRule::kIgnore)
+                                 ? "the domains that they may use have no room"
+                             : !grows(placed.now()) ? "the queue has no quota for them"
+                                                    : "other gangs go first";
+  return evidence;
+}
+
 solver::TreeOptions options_of(const RefusedCase& refused) {
   solver::TreeOptions options;
   options.max_steps = refused.profile->search_tree_steps;
@@ -152,10 +167,13 @@ bool refused_as_tree(const Decision& decision) { return tree_rejection(decision)
 Evidence explain_left_out(const RefusedCase& placed) {
   const solver::Gang& gang = placed.workload().gang;
   const std::vector<std::uint32_t> groups = unmet_groups(gang, *placed.decision);
-  if (groups.empty()) return {};
+  std::int64_t pods = 0;
+  for (const PodSetDecision& each : placed.decision->pod_sets) pods += each.count;
+  if (groups.empty() && pods == placed.workload().total_pods()) return {};
   ClusterUsage& books = placed.worlds->current();
   const Admission held =
       admission_of(*placed.decision, placed.workload(), books.cluster(), placed.flavors);
+  if (groups.empty()) return explain_growth(placed, held);
   const auto posed =
       placed.planner->tree_problem(placed.workload(), *placed.queue, books, placed.now(), &held);
   if (!posed) return {};

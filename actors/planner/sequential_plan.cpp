@@ -7,6 +7,7 @@
 
 #include "actors/fair_use/use_tracker.h"
 #include "actors/planner/evaluation/as_planned.h"
+#include "actors/planner/evaluation/locality.h"
 #include "actors/planner/evaluation/sibling_placing.h"
 #include "actors/planner/plan_heads.h"
 #include "actors/planner/policies/backfill.h"
@@ -275,15 +276,27 @@ class SequentialPlan {
     const AllowedDomains& allowed;
   };
 
+  /// Why a gang does not start although it has room or victims.
+  struct Postponement {
+    std::shared_ptr<const Patience> patience;
+    std::optional<FlavorRejection> scattering;
+  };
+
   Attempt place_now(const Applicant& gang, const PlanQueue& queue) const {
-    return place_among_siblings(*context_, gang.workload, queue, gang.allowed);
+    return place_waiting_gang(*context_, gang.item.insists, gang.workload, queue, gang.allowed);
+  }
+
+  /// A gang evicts nobody for a preference.
+  static bool lacks_room_or_quota(const Attempt& attempt) {
+    return !attempt.placed && std::ranges::none_of(attempt.rejections, is_scattering);
   }
 
   /// Before a gang preempts, it may take the free nodes that open slots of a lower priority hold.
   Attempt place(const Applicant& gang, const PlanQueue& queue,
                 std::optional<YieldedNodes>& yielded) {
     Attempt attempt = place_now(gang, queue);
-    if (!attempt.placed && may_evict(gang.item, queue) && !preemptor_.is_forbidden(gang.workload)) {
+    if (lacks_room_or_quota(attempt) && may_evict(gang.item, queue) &&
+        !preemptor_.is_forbidden(gang.workload)) {
       yielded.emplace(*context_, gang.workload.priority);
       if (!yielded->empty()) attempt = place_now(gang, queue);
     }
@@ -329,10 +342,12 @@ class SequentialPlan {
       builder_.admit(window, at, std::move(attempt.pod_sets), 0, nanoseconds);
       return true;
     }
-    const bool preempts = !attempt.placed && !attempt.invalid() && may_evict(item, queue);
-    std::shared_ptr<const Patience> patience;
-    if (preempts) told.preemption = preempt(gang, queue, patience);
-    if (preempts && !told.preemption && !patience)
+    const bool preempts =
+        lacks_room_or_quota(attempt) && !attempt.invalid() && may_evict(item, queue);
+    Postponement later;
+    if (!attempt.placed && !lacks_room_or_quota(attempt)) later.scattering = attempt.rejections[0];
+    if (preempts) told.preemption = preempt(gang, queue, later);
+    if (preempts && !told.preemption && !later.patience && !later.scattering)
       told.detail = preemptor_.obstacle(*planned, queue);
     // The obstacle may be a gang of this plan, which the next one can withdraw.
     if (preempts && !told.detail.empty() && builder_.can_withdraw()) ends_ = true;
@@ -351,8 +366,7 @@ class SequentialPlan {
     refused.hope.reserves = context_->options->profile.reserves() && told.reason == Reason::kNone &&
                             waits_for_ends(attempt);
     reserve(window, item, refused.hope);
-    refused.hope.patience = patience;
-    if (patience) told.reason = Reason::kPatience;
+    note(later, may_evict(item, queue), refused.hope, told);
     if (!attempt.placed) told.attempt = std::move(attempt);
     blame_siblings(*context_, *planned, queue, allowed, told);
     told.nanoseconds = context_->clock() - start;
@@ -365,6 +379,16 @@ class SequentialPlan {
     if (refused.hope.repelled_by == 0) standing.refused[item.shape] = refused;
     builder_.refuse(window, at, std::move(told), refusal(refused));
     return false;
+  }
+
+  /// Once the scattered room is gone, a preemptor may search for victims.
+  static void note(const Postponement& later, bool may_evict, Hope& hope, RefusedWorkload& told) {
+    hope.patience = later.patience;
+    if (later.patience) told.reason = Reason::kPatience;
+    if (!later.scattering) return;
+    hope.placements = hope.placements || may_evict;
+    told.reason = Reason::kLocality;
+    told.detail = scattering_text(*later.scattering);
   }
 
   static bool waits_for_ends(const Attempt& attempt) {
@@ -456,15 +480,18 @@ class SequentialPlan {
     return found;
   }
 
-  /// A gang is not evicted by the plan that admits it, so that plan ends first. If the gang has
-  /// victims but still waits for room, this sets `patience`.
+  /// A gang is not evicted by the plan that admits it, so that plan ends first.
   std::shared_ptr<const Preemption> preempt(const Applicant& gang, const PlanQueue& queue,
-                                            std::shared_ptr<const Patience>& patience) {
+                                            Postponement& later) {
     std::optional<Preemption> found = victims_by_any_right(gang, queue);
-    if (!found) return nullptr;
+    if (found && gang.item.insists) {
+      later.scattering = scattering(
+          {gang.workload.gang, found->pod_sets, context_->definitions->flavors, books().cluster()});
+    }
+    if (!found || later.scattering) return nullptr;
     ends_ = only_refuses_ || builder_.must_end_before(queue, found->victims);
-    patience = open_patience(*context_, gang.item, *found);
-    return ends_ || patience
+    later.patience = open_patience(*context_, gang.item, *found);
+    return ends_ || later.patience
                ? nullptr
                : preemptor_.commit(gang.item.gang, gang.workload, queue, *std::move(found));
   }

@@ -80,6 +80,7 @@ Window QueueState::step(const QueueStep& step) {
     if (step.wake.any()) wake(step.wake);
     end_back_offs(step.now);
     for (const Waiting& waiting : step.submitted) submit(waiting, step.now);
+    end_locality_waits(step.now);
     for (const auto& [gang, is_holder] : step.holders) set_holder(gang, is_holder);
     if (step.is_reordered) release_held_back();
   }
@@ -99,9 +100,10 @@ std::string QueueState::shape_text(const Waiting& waiting) const {
   if (waiting.recovers || shuns_new_nodes) return "recovers " + core::text(waiting.gang);
   const Workload& workload = *waiting.workload;
   // The first row of a shape is to be the first that is due.
+  const char* const mark = waiting.insists_until != INT64_MIN ? " insists" : "";
   if (waiting.reserves_from != INT64_MAX)
-    return shape_of(workload, *queue_) + std::to_string(workload.priority);
-  return in_rounds() ? bulk_shape_of(workload, *queue_) : shape_of(workload, *queue_);
+    return shape_of(workload, *queue_) + std::to_string(workload.priority) + mark;
+  return in_rounds() ? bulk_shape_of(workload, *queue_) : shape_of(workload, *queue_) + mark;
 }
 
 void QueueState::lift_head(Shape& shape) {
@@ -135,6 +137,7 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now, const std::str
   row.shape = &shape->second;
   ++row.shape->rows;
   count_request(row, 1);
+  if (waiting.insists_until != INT64_MIN) insisting_.emplace(waiting.insists_until, waiting.gang);
   // The workload waits for its back-off first. A later step activates it in end_back_offs().
   if (waiting.not_before > now) {
     row.aside = true;
@@ -165,6 +168,7 @@ void QueueState::remove(GangId gang) {
     if (lane->second == 0) lanes_.erase(lane);
   }
   back_offs_.erase({row.waiting.not_before, gang});
+  insisting_.erase({row.waiting.insists_until, gang});
   unfinished_.erase(gang);
   blocked_.erase(gang);
   if (--shape.rows == 0) {
@@ -228,7 +232,7 @@ void QueueState::release_held_back() {
 QueueState::Row& QueueState::begin_to_grow(Row& row) {
   if (row.grows) return row;
   Waiting waiting = row.waiting;
-  waiting.not_before = INT64_MIN;
+  waiting.not_before = waiting.insists_until = INT64_MIN;
   waiting.grows = true;
   waiting.is_holder = waiting.recovers = waiting.in_repair = false;
   remove(waiting.gang);
@@ -391,8 +395,20 @@ void QueueState::end_back_offs(std::int64_t now) {
   }
 }
 
+void QueueState::end_locality_waits(std::int64_t now) {
+  while (!insisting_.empty() && insisting_.begin()->first <= now) {
+    Waiting waiting = rows_.at(insisting_.begin()->second).waiting;
+    remove(waiting.gang);
+    waiting.insists_until = INT64_MIN;
+    submit(waiting, now);
+  }
+}
+
 std::int64_t QueueState::next_deadline() const {
-  return back_offs_.empty() ? INT64_MAX : back_offs_.begin()->first;
+  const auto first = [](const auto& times) {
+    return times.empty() ? INT64_MAX : times.begin()->first;
+  };
+  return std::min(first(back_offs_), first(insisting_));
 }
 
 /// A record is void if it is older than the last release, unless the last cycle made it.

@@ -113,6 +113,7 @@ class QueueState {
   /// Offers each gang whose patience has ended. Returns the next such end.
   std::int64_t end_patience(std::int64_t now);
   void end_back_offs(std::int64_t now);
+  void end_locality_waits(std::int64_t now);
   void set_aside(Row& row);
   void activate(Row& row);
   void close(Shape& shape, GangId evaluated);
@@ -140,6 +141,7 @@ class QueueState {
   std::set<Shape*> closed_;
   std::set<Row*, Before> aside_;
   std::set<std::pair<std::int64_t, GangId>> back_offs_;  // (not_before, gang)
+  std::set<std::pair<std::int64_t, GangId>> insisting_;  // (insists_until, gang)
   std::map<GangId, std::string> unfinished_;             // scan records as texts
   std::set<GangId> blocked_;
   std::uint64_t generation_ = 0;  // releases so far in the queue's cohort tree

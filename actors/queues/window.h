@@ -59,6 +59,8 @@ struct Waiting {
   /// From this time on, it may become a holder. It is INT64_MAX under a profile without
   /// reservations.
   std::int64_t reserves_from = INT64_MAX;
+  /// Until this time, it accepts only the fewest preferred domains. Its queue then resets this.
+  std::int64_t insists_until = INT64_MIN;
 
   QueueOrder order() const {
     return QueueOrder::of(evicted_at.value_or(workload->created), *workload, grows, due, recovers);
@@ -124,6 +126,7 @@ struct WindowItem {
   bool competes = false, is_holder = false;     // as of Waiting
   bool recovers = false, in_repair = false;     // as of Waiting
   std::int64_t reserves_from = INT64_MAX;       // as of Waiting
+  bool insists = false;                         // Waiting::insists_until is set.
   bool hides_more = false;  // Its lane has further active gangs, which the window does not show.
 
   bool may_reserve(std::int64_t now) const { return reserves_from <= now; }
@@ -147,7 +150,8 @@ inline WindowItem item_of(const Waiting& gang) {
           gang.is_holder,
           gang.recovers,
           gang.in_repair,
-          gang.reserves_from};
+          gang.reserves_from,
+          gang.insists_until != INT64_MIN};
 }
 
 /// A refused gang that may become the holder of a reservation.

@@ -175,17 +175,16 @@ void add_generate_trace(CLI::App& parent, Run& run) {
                           ->check(named_path())
                           ->type_name("FILE");
   add_trace_options(*command, flags->options);
-  CLI::Option* mix =
-      command
-          ->add_option(
-              "--mix", flags->mix,
-              "Generate the jobs from a mix: mixed, llm, sweep, pretraining, campaign or a file")
-          ->check(named_path())
-          ->excludes(from)
-          ->excludes("--rows")
-          ->excludes("--gpu-factor")
-          ->excludes("--columns")
-          ->type_name("NAME|FILE");
+  CLI::Option* mix = command
+                         ->add_option("--mix", flags->mix,
+                                      "Generate the jobs from a mix: mixed, locality, llm, sweep, "
+                                      "pretraining, campaign or a file")
+                         ->check(named_path())
+                         ->excludes(from)
+                         ->excludes("--rows")
+                         ->excludes("--gpu-factor")
+                         ->excludes("--columns")
+                         ->type_name("NAME|FILE");
   command
       ->add_option("--gangs", flags->plan.gangs, "The number of gangs to generate (default: 10000)")
       ->check(between(1, 1e9))

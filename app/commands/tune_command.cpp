@@ -120,10 +120,13 @@ Session open_tuning(const TuneFlags& flags, RacePlan& plan, Messages& messages, 
   std::vector<Error> errors;
   plan.objective = read_objective(flags.objective, errors);
   require_none(errors, messages);
-  if (const Metric& aim = plan.objective.metric; aim.maximise != (aim.wait == nullptr))
+  if (const Metric& aim = plan.objective.metric; aim.maximise != aim.is_share())
     messages.warning(flags.objective + ": the objective is a " +
-                     (aim.maximise ? "longer " : "lower ") + aim.name() + " (did you mean " +
-                     (aim.maximise ? "minimise" : "maximise") + "?)");
+                     (!aim.maximise         ? "lower "
+                      : aim.wait != nullptr ? "longer "
+                                            : "higher ") +
+                     aim.name() + " (did you mean " + (aim.maximise ? "minimise" : "maximise") +
+                     "?)");
   InputFlags input = flags.input;
   input.profile = flags.baseline;
   return open_samples(

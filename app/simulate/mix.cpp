@@ -12,6 +12,7 @@
 
 namespace tessera::embedded {
 std::string_view mix_mixed();
+std::string_view mix_locality();
 std::string_view mix_llm();
 std::string_view mix_sweep();
 std::string_view mix_pretraining();
@@ -83,8 +84,8 @@ GangClass read_class(config::ValueReader& file, reader::Value entry, const std::
   GangClass out;
   out.where = {file.file(), static_cast<int>(entry.position().line), 0, "", path};
   if (!file.is_map(entry, path,
-                   {"name", "weight", "gpus", "pods", "slice", "run", "permanent", "priority",
-                    "queue", "start", "checkpoint", "limit", "resubmit"},
+                   {"name", "weight", "gpus", "pods", "slice", "rack", "run", "permanent",
+                    "priority", "queue", "start", "checkpoint", "limit", "resubmit"},
                    {"gpus"}))
     return out;
   const auto text = [&](const char* key) {
@@ -106,6 +107,12 @@ GangClass read_class(config::ValueReader& file, reader::Value entry, const std::
         file.number(entry["slice"], path + ".slice", {1, ingest::kMostGpusOfRow}).value_or(1);
     if (entry["pods"]) file.report(entry["slice"], path + ".slice", "cannot be set with pods");
   }
+  if (entry["rack"]) {
+    out.row.prefers_rack =
+        file.choice(entry["rack"], path + ".rack", {"Required", "Preferred"}) == 1;
+    if (out.row.prefers_rack && entry["slice"])
+      file.report(entry["rack"], path + ".rack", "cannot be Preferred with slice");
+  }
   for (const auto& [key, into] :
        {std::pair("start", &out.row.start), std::pair("checkpoint", &out.row.checkpoint)}) {
     if (entry[key])
@@ -120,6 +127,7 @@ GangClass read_class(config::ValueReader& file, reader::Value entry, const std::
 Mix read_mix(const std::string& name, std::vector<Error>& errors) {
   const std::map<std::string, std::string_view> built_in = {
       {"mixed", embedded::mix_mixed()},
+      {"locality", embedded::mix_locality()},
       {"llm", embedded::mix_llm()},
       {"sweep", embedded::mix_sweep()},
       {"pretraining", embedded::mix_pretraining()},
@@ -127,10 +135,9 @@ Mix read_mix(const std::string& name, std::vector<Error>& errors) {
   const auto known = built_in.find(name);
   if (std::error_code unused;
       known == built_in.end() && name != "-" && !std::filesystem::exists(name, unused)) {
-    errors = {
-        {ErrorCode::kNotFound,
-         "\"" + name +
-             "\" is neither a file nor a built-in mix (mixed, llm, sweep, pretraining, campaign)"}};
+    errors = {{ErrorCode::kNotFound, "\"" + name +
+                                         "\" is neither a file nor a built-in mix (mixed, "
+                                         "locality, llm, sweep, pretraining, campaign)"}};
     return {};
   }
   Mix mix;

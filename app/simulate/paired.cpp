@@ -24,14 +24,12 @@ nlohmann::ordered_json percentile_of(const Metric& metric) {
 }
 
 double change_of(const Metric& metric, double difference) {
-  return metric.wait != nullptr ? std::expm1(difference) : difference;
+  return metric.is_share() ? difference : std::expm1(difference);
 }
 
 std::string with_sign(double share) { return (share >= 0 ? "+" : "") + fixed(100 * share, 1); }
 
-const char* unit_of_change(const Metric& metric) {
-  return metric.wait != nullptr ? " %" : " points";
-}
+const char* unit_of_change(const Metric& metric) { return metric.is_share() ? " points" : " %"; }
 
 }  // namespace
 
@@ -44,14 +42,22 @@ Figures figures_of(const core::SimulationResult& result) {
   out.total_waits[kAllSizes] = result.total_waits;
   out.useful_share = result.account.share(core::GpuAccount::kUseful);
   out.training_share = result.training_share().value_or(out.training_share);
+  if (result.racks) {
+    out.rack_ratio = result.racks->ratio;
+    out.fewest_racks_share = result.racks->fewest_share;
+  }
   return out;
 }
 
 std::optional<double> Metric::of(const Figures& figures) const {
   if (kind == Kind::kGpuUse) return figures.gpu_use_loaded;
   if (kind == Kind::kUsefulShare) return figures.useful_share;
-  if (kind == Kind::kTrainingShare)
-    return figures.training_share < 0 ? std::nullopt : std::optional(figures.training_share);
+  const auto if_known = [](double value) {
+    return value < 0 ? std::nullopt : std::optional(value);
+  };
+  if (kind == Kind::kTrainingShare) return if_known(figures.training_share);
+  if (kind == Kind::kRackRatio) return if_known(figures.rack_ratio);
+  if (kind == Kind::kFewestRacksShare) return if_known(figures.fewest_racks_share);
   const core::Waits& waits = (kind == Kind::kTotalWait ? figures.total_waits : figures.waits)[size];
   if (waits.gangs == 0) return std::nullopt;
   return seconds(waits.*wait);
@@ -61,6 +67,8 @@ std::string Metric::name() const {
   if (kind == Kind::kGpuUse) return "GPU use under load";
   if (kind == Kind::kUsefulShare) return "useful share";
   if (kind == Kind::kTrainingShare) return "training share";
+  if (kind == Kind::kRackRatio) return "rack ratio";
+  if (kind == Kind::kFewestRacksShare) return "share of gangs with the fewest racks";
   const nlohmann::ordered_json rank = percentile_of(*this);
   return (rank.is_string() ? rank.get<std::string>() : "p" + rank.dump()) +
          (kind == Kind::kTotalWait ? " total wait" : " wait") +
@@ -77,6 +85,7 @@ std::string Metric::plain_name() const {
 }
 
 std::string Metric::value_text(double value) const {
+  if (kind == Kind::kRackRatio) return fixed(value, 3);
   return wait != nullptr ? output::age_text(std::llround(value)) : percent(value);
 }
 
@@ -98,7 +107,7 @@ std::string Paired::effect_text() const {
   const double size = 100 * std::abs(change());
   if (metric.wait == nullptr)
     return (change() < 0 ? "lowers " : "raises ") + metric.plain_name() + " by " + fixed(size, 1) +
-           " points";
+           unit_of_change(metric);
   if (change() >= 2)
     return "makes " + metric.plain_name() + " " + fixed(1 + change(), 0) + " times as long";
   return (change() < 0 ? "shortens " : "lengthens ") + metric.plain_name() + " by " +
@@ -143,9 +152,8 @@ Paired pair_up(const Metric& metric, std::span<const Figures> ours,
     if (!a || !b) continue;
     own.push_back(*a);
     base.push_back(*b);
-    differences.push_back(metric.wait != nullptr
-                              ? std::log((*a + kWaitOffsetSeconds) / (*b + kWaitOffsetSeconds))
-                              : *a - *b);
+    const double offset = metric.wait != nullptr ? kWaitOffsetSeconds : 0;
+    differences.push_back(metric.is_share() ? *a - *b : std::log((*a + offset) / (*b + offset)));
   }
   Paired out{metric, differences.size()};
   if (out.samples > 0) {

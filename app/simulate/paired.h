@@ -26,22 +26,36 @@ struct Figures {
   std::int64_t left_waiting = 0;
   std::array<core::Waits, kAllSizes + 1> total_waits = {};
   double useful_share = 0;
-  double training_share = -1;  // It is negative if no gang has one.
+  // These are negative if no gang has one.
+  double training_share = -1, rack_ratio = -1, fewest_racks_share = -1;
 };
 
 Figures figures_of(const core::SimulationResult& result);
 
 struct Metric {
-  enum class Kind : std::uint8_t { kWait, kGpuUse, kTotalWait, kUsefulShare, kTrainingShare };
-  static constexpr std::array kKeys = {"waitSeconds", "gpuUseLoaded", "totalWaitSeconds",
-                                       "usefulShare", "trainingShare"};
+  enum class Kind : std::uint8_t {
+    kWait,
+    kGpuUse,
+    kTotalWait,
+    kUsefulShare,
+    kTrainingShare,
+    kRackRatio,
+    kFewestRacksShare
+  };
+  static constexpr std::array kKeys = {"waitSeconds",     "gpuUseLoaded",  "totalWaitSeconds",
+                                       "usefulShare",     "trainingShare", "rackRatio",
+                                       "fewestRacksShare"};
 
-  /// A figure of the waits. If it is null, the metric is a share.
+  /// A figure of the waits. If it is null, the metric is a share or the rack ratio.
   std::int64_t core::Waits::*wait = nullptr;
   std::size_t size = kAllSizes;
   bool maximise = wait == nullptr;
   Kind kind = wait == nullptr ? Kind::kGpuUse : Kind::kWait;
 
+  /// Returns a metric that is no wait, with its usual direction.
+  static Metric of_kind(Kind kind) { return {.maximise = kind != Kind::kRackRatio, .kind = kind}; }
+  /// Shares are compared by their difference, and the other metrics by their quotient.
+  bool is_share() const { return wait == nullptr && kind != Kind::kRackRatio; }
   /// "totalWaitSeconds"
   const char* key() const { return kKeys.at(static_cast<std::size_t>(kind)); }
   /// Returns seconds or a share, or nothing if the simulation had no such gang.
@@ -61,7 +75,7 @@ struct Paired {
   Metric metric;
   std::size_t samples = 0;        // those in which both profiles have the metric
   double ours = 0, baseline = 0;  // means of the metric
-  /// The mean difference: of logarithms for a wait, and of shares for use.
+  /// The mean difference: of shares, and otherwise of logarithms.
   double difference = 0;
   std::optional<double> margin = {};  // half the width of its interval
   bool strands = false;               // more gangs wait for ever than under the baseline
@@ -69,7 +83,7 @@ struct Paired {
 
   /// Below 0 if the mean is better than that of the baseline.
   double loss() const { return metric.maximise ? -difference : difference; }
-  /// The ratio minus 1 for a wait, and the difference for use.
+  /// The difference for a share, and otherwise the quotient minus 1.
   double change() const;
   /// "-50 % [-56, -43]", or points for use.
   std::string change_text() const;

@@ -59,7 +59,8 @@ class Simulation {
         has_outages_(!outages.empty()),
         max_grace_(profile.max_grace),
         repairs_(repairs),
-        runs_(profile) {
+        runs_(profile),
+        racks_(trace.size()) {
     gangs_.reserve(trace.size());
     result_.gpu_hours_of.resize(trace.size());
   }
@@ -142,6 +143,7 @@ class Simulation {
   const std::int64_t max_grace_;
   ClusterRepairs* repairs_;  // It may be null.
   SimulatedRuns runs_;
+  RackMeter racks_;
   /// Preempted gangs, also of the state, by the end of their grace period.
   std::set<std::pair<std::int64_t, GangId>> in_grace_;
   std::map<GangId, Loss> losses_;
@@ -344,6 +346,7 @@ void Simulation::admit(const Admitted& admitted) {
     runs_.admit(*at);
     run_job(*at);
   }
+  if (at) racks_.place(*at, admitted.racks, now_);
   resize(admitted.gang, admitted.gpus());
   if (at && has_outages_)
     hold(*at, admitted.grows ? std::make_shared<const Admission>(
@@ -365,6 +368,7 @@ void Simulation::resize(GangId id, std::int64_t gpus) {
   sum = topology::saturating_add(sum, gpus);
   if (!at) return;
   changes_.emplace_back(now_, gpus);
+  racks_.resize(*at, gpus, now_);
   const std::int64_t rest = std::max<std::int64_t>(0, result_.account.until - now_);
   result_.gpu_hours_of[*at] += static_cast<double>(gpus) * static_cast<double>(rest) / 3600e9;
   if (gangs_[*at].start && !gangs_[*at].end) gangs_[*at].job.resize(now_, gpus);
@@ -648,6 +652,7 @@ void Simulation::sum_up(const ClusterGpus& cluster) {
     const double held = gpu_use({1, 0}, now_) * static_cast<double>(now_ - result_.begin) / 1e9;
     if (held > 0) result_.goodput = std::max(0.0, 1 - result_.lost_gpu_seconds / held);
   }
+  result_.racks = racks_.figures(now_);
   result_.node_failures = outages_.failures();
   result_.counters = driver_.counters();
   idle_.book(observer_ != nullptr ? observer_->hopeless(result_.waiting) : std::set<std::size_t>(),

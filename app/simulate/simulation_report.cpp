@@ -138,39 +138,43 @@ std::string comparison_text(const core::Comparison& both) {
 Json simulation_tree(const SimulationReport& report) {
   const core::SimulationResult& result = report.result;
   const auto waiting = static_cast<std::int64_t>(result.waiting.size());
-  Json out{{"apiVersion", "tessera.dev/v1alpha1"},
-           {"kind", "Simulation"},
-           {"profile", report.profile},
-           {"decisionHash", core::hash_text(result.hash)},
-           {"nodes", report.nodes},
-           {"gpus", report.gpus},
-           {"gangs", result.gangs},
-           {"admitted", result.admitted},
-           {"finished", result.finished},
-           {"evictions", result.evictions},
-           {"evictionsByReason", result.evictions_by_reason},
-           {"nodeFailures", result.node_failures},
-           {"replacements", result.replacements},
-           {"displaced", result.displaced()},
-           {"lostGpuSeconds", result.lost_gpu_seconds},
-           {"goodput", result.goodput},
-           {"waiting", waiting},
-           {"never", report.never},
-           {"decisions", result.decisions},
-           {"waitSeconds", waits_json(result.waits)},
-           {"waitSecondsBySize", sizes_json(result.waits_by_size)},
-           {"totalWaitSeconds", total_waits_json(result)},
-           {"usefulShare", result.account.share(core::GpuAccount::kUseful)},
-           {"trainingShare", share_json(result.training_share())},
-           {"permanentGangs", permanent_json(result)},
-           {"gpuUse", result.gpu_use},
-           {"gpuUseLoaded", result.gpu_use_loaded},
-           {"makespanSeconds", seconds(result.end - result.begin)},
-           {"wallSeconds", seconds(report.wall_nanoseconds)},
-           {"decisionsPerSecond", per_second(result.decisions, report.wall_nanoseconds)},
-           {"counters", counters_json(result.counters)},
-           {"errors", report.errors},
-           {"warnings", report.warnings}};
+  Json out{
+      {"apiVersion", "tessera.dev/v1alpha1"},
+      {"kind", "Simulation"},
+      {"profile", report.profile},
+      {"decisionHash", core::hash_text(result.hash)},
+      {"nodes", report.nodes},
+      {"gpus", report.gpus},
+      {"gangs", result.gangs},
+      {"admitted", result.admitted},
+      {"finished", result.finished},
+      {"evictions", result.evictions},
+      {"evictionsByReason", result.evictions_by_reason},
+      {"nodeFailures", result.node_failures},
+      {"replacements", result.replacements},
+      {"displaced", result.displaced()},
+      {"lostGpuSeconds", result.lost_gpu_seconds},
+      {"goodput", result.goodput},
+      {"waiting", waiting},
+      {"never", report.never},
+      {"decisions", result.decisions},
+      {"waitSeconds", waits_json(result.waits)},
+      {"waitSecondsBySize", sizes_json(result.waits_by_size)},
+      {"totalWaitSeconds", total_waits_json(result)},
+      {"usefulShare", result.account.share(core::GpuAccount::kUseful)},
+      {"trainingShare", share_json(result.training_share())},
+      {"rackRatio", share_json(result.racks ? std::optional(result.racks->ratio) : std::nullopt)},
+      {"fewestRacksShare",
+       share_json(result.racks ? std::optional(result.racks->fewest_share) : std::nullopt)},
+      {"permanentGangs", permanent_json(result)},
+      {"gpuUse", result.gpu_use},
+      {"gpuUseLoaded", result.gpu_use_loaded},
+      {"makespanSeconds", seconds(result.end - result.begin)},
+      {"wallSeconds", seconds(report.wall_nanoseconds)},
+      {"decisionsPerSecond", per_second(result.decisions, report.wall_nanoseconds)},
+      {"counters", counters_json(result.counters)},
+      {"errors", report.errors},
+      {"warnings", report.warnings}};
   for (std::size_t part = 0; part < core::GpuAccount::kParts; ++part)
     out["gpuHours"][core::GpuAccount::kKeys.at(part)] = result.account.hours.at(part);
   out["byQueue"] = Json::array();
@@ -227,6 +231,11 @@ output::Report simulation_summary(const SimulationReport& report) {
     using enum core::GpuAccount::Part;
     out.parts.emplace_back("GPU-hours  " + shares_text(result.account, kUseful, kIdleFragmented));
     out.parts.emplace_back("idle       " + shares_text(result.account, kIdleFragmented, kParts));
+  }
+  if (result.racks) {
+    out.parts.emplace_back("racks      ratio " + fixed(result.racks->ratio, 2) + "; " +
+                           percent(result.racks->fewest_share) +
+                           " of the gangs of several nodes have the fewest");
   }
   out.parts.emplace_back(last);
   add_losses(result, out);

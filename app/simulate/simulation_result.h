@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "app/simulate/account.h"
+#include "app/simulate/rack_meter.h"
 #include "model/engine_counters.h"
 #include "model/workload.h"
 
@@ -85,6 +86,7 @@ struct SimulationResult {
   std::array<Waits, kSizeClasses> total_waits_by_size;
   std::map<std::int64_t, Waits, std::greater<>> total_waits_by_priority;
   GpuAccount account;
+  std::optional<RackFigures> racks;
   /// From the first arrival to the last end of a gang, or, if none ended, the last instant.
   std::int64_t begin = 0, end = 0;
   /// GPU time held by the cluster's own workloads and by admitted gangs, over GPU time of the

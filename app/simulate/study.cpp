@@ -5,6 +5,7 @@
 #include <boost/algorithm/string/case_conv.hpp>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <ranges>
 
 #include "app/simulate/figure_text.h"
 #include "app/simulate/paired.h"
@@ -197,8 +198,9 @@ nlohmann::ordered_json comparisons_json(const Study& study) {
       {p95_wait(0, kWait), p95_wait(1, kWait), p95_wait(2, kWait), Metric()},
       {p95_wait(0, kTotalWait), p95_wait(1, kTotalWait), p95_wait(2, kTotalWait),
        Metric{.kind = kUsefulShare}}};
-  if (const Metric last = shown_metrics(study).back(); last.kind == kTrainingShare)
-    groups.push_back({last});
+  for (const Metric& each : shown_metrics(study)) {
+    if (each.kind == kTrainingShare || each.kind == kRackRatio) groups.push_back({each});
+  }
   const std::vector<Figures> base = figures_by_sample(study[0]);
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
   for (const std::vector<Metric>& metrics : groups) {
@@ -228,6 +230,11 @@ std::vector<Metric> shown_metrics(const Study& study) {
   };
   if (std::any_of(study[0].begin(), study[0].end(), has_share))
     all.push_back({.kind = kTrainingShare});
+  const auto has_extra_racks = [](const Trial& each) {
+    return each.report.result.racks && each.report.result.racks->ratio > 1;
+  };
+  if (std::ranges::any_of(study | std::views::join, has_extra_racks))
+    all.push_back(Metric::of_kind(kRackRatio));
   return all;
 }
 
@@ -248,7 +255,10 @@ output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, 
                                              {"WAIT p95 >64", kRight},
                                              {"GPU USE LOADED", kRight},
                                              {"USEFUL", kRight}};
-  if (metrics.back().kind == Metric::Kind::kTrainingShare) columns.push_back({"TRAINING", kRight});
+  for (const Metric& each : metrics) {
+    if (each.kind == Metric::Kind::kTrainingShare) columns.push_back({"TRAINING", kRight});
+    if (each.kind == Metric::Kind::kRackRatio) columns.push_back({"RACK RATIO", kRight});
+  }
   columns.push_back({"LEFT WAITING", kRight});
   output::Table means(columns);
   const std::string& baseline = study[0][0].report.profile;

@@ -30,7 +30,8 @@ const std::vector<std::string>& known_annotations() {
     for (const std::string_view key :
          {annotation::kIndexOffset, annotation::kElastic, annotation::kMinParallelism,
           annotation::kCompletionsEqual, annotation::kAdmissionGatedBy, annotation::kBalance,
-          annotation::kCheckpointInterval, annotation::kMaxPatience, annotation::kSafeToForce}) {
+          annotation::kCheckpointInterval, annotation::kMaxPatience, annotation::kLocalityWait,
+          annotation::kSafeToForce}) {
       known.emplace_back(key);
     }
     for (const char* key :
@@ -69,7 +70,8 @@ constexpr std::string_view kJobLabels[] = {
     "kueue.x-k8s.io/priority-class", "kueue.x-k8s.io/queue-name", annotation::kRunLabel};
 constexpr std::string_view kJobAnnotations[] = {
     annotation::kAdmissionGatedBy, annotation::kCompletionsEqual,   annotation::kElastic,
-    annotation::kMinParallelism,   annotation::kCheckpointInterval, annotation::kMaxPatience};
+    annotation::kMinParallelism,   annotation::kCheckpointInterval, annotation::kMaxPatience,
+    annotation::kLocalityWait};
 
 /// The connector adds these to each pod, so a search for similar keys would be costly.
 constexpr std::string_view kConnectorKeys[] = {

@@ -38,6 +38,7 @@ inline constexpr std::string_view kBalance = "tessera.dev/balance";
 inline constexpr std::string_view kCheckpointInterval = "tessera.dev/checkpoint-interval";
 inline constexpr std::string_view kSafeToForce = "kueue.x-k8s.io/safe-to-forcefully-delete";
 inline constexpr std::string_view kMaxPatience = "tessera.dev/max-patience";
+inline constexpr std::string_view kLocalityWait = "tessera.dev/locality-wait";
 inline constexpr std::string_view kRunLabel = "tessera.dev/run";
 /// The controllers copy these from a JobSet or LeaderWorkerSet to its pods.
 inline constexpr std::string_view kJobSetExclusive = "alpha.jobset.sigs.k8s.io/exclusive-topology";

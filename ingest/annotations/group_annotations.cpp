@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/fields.h"
 #include "topology/nodes/integer.h"
@@ -130,8 +131,9 @@ AnnotationPlaces read_group_annotations(FieldReader& context, const ObjectHeader
   Speller speller;
   for (reader::Value v = annotations.first(); v; v = v.next()) {
     const std::optional<GroupKey> key = group_key(v.key());
-    const bool is_preemption_hint =
-        v.key() == "tessera.dev/max-patience" || v.key() == "tessera.dev/checkpoint-interval";
+    const bool is_preemption_hint = v.key() == annotation::kMaxPatience ||
+                                    v.key() == annotation::kCheckpointInterval ||
+                                    v.key() == annotation::kLocalityWait;
     if (!key || is_preemption_hint) continue;
     const std::string field = member("metadata.annotations", v.key());
     if (!key->known()) {

@@ -18,7 +18,8 @@ struct PreemptionHint {
 
 constexpr PreemptionHint kPreemptionHints[] = {
     {annotation::kCheckpointInterval, &core::Workload::checkpoint_interval, 1},
-    {annotation::kMaxPatience, &core::Workload::max_patience, 0}};
+    {annotation::kMaxPatience, &core::Workload::max_patience, 0},
+    {annotation::kLocalityWait, &core::Workload::locality_wait, 0}};
 
 }  // namespace
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What patience depends on: the annotations tessera.dev/checkpoint-interval and
-// tessera.dev/max-patience, the label tessera.dev/run, and whether the workload is a service.
+// What the waits of a gang depend on: the annotations checkpoint-interval, max-patience and
+// locality-wait and the label run of tessera.dev, and whether the workload is a service.
 #pragma once
 
 #include "ingest/fields/field_reader.h"

@@ -199,7 +199,8 @@ void prefer_nvlink_domains(const core::Inventory& inventory, const PodSetsByName
   const std::vector<topology::Symbol> asked = own_levels(workload.gang);
   const auto is_wider = [&](topology::Symbol other) {
     const std::optional<int> known = other.empty() ? std::nullopt : own.find_level(other.view());
-    return level && known && known < own.find_level(level->view());
+    if (!level) return known && other != topology::hostname_label();
+    return known && known < own.find_level(level->view());
   };
   if (!std::all_of(asked.begin(), asked.end(), is_wider)) return;
   if (level && asked.empty()) group_replicas(domains, workload);
@@ -217,8 +218,8 @@ void prefer_nvlink_domains(const core::Inventory& inventory, const PodSetsByName
     const std::string why = !level          ? "topology " + own.name + " has no such level"
                             : asked.empty() ? "its pod sets need a topology request"
                                             : "the topology request of the gang is wider";
-    add_not_honoured(workload,
-                     "one NVLink domain for ComputeDomain " + each->first + " (" + why + ")");
+    add_not_honoured(workload, "one NVLink domain for ComputeDomain " + each->first +
+                                   " if none has room (" + why + ")");
   }
 }
 

@@ -85,6 +85,7 @@ std::string seconds_of_row(std::int64_t nanoseconds) {
 std::vector<std::string> topology_request(const RowGang& gang, const std::string& rack_label) {
   const std::string prefix = "kueue.x-k8s.io/podset-";
   if (rack_label.empty()) return {};
+  if (gang.prefers_rack) return {member(prefix + "preferred-topology", rack_label)};
   if (gang.slice == 0) return {member(prefix + "required-topology", rack_label)};
   return {member(prefix + "slice-required-topology", rack_label),
           member(prefix + "slice-size", std::to_string(gang.slice))};
@@ -170,12 +171,13 @@ std::int64_t RowCluster::slice_trays() const {
 }
 
 RowGang RowCluster::gang_of(const TraceRow& row) const {
-  if (row.pods > 0) return {row.pods, divided_up(row.gpus, row.pods)};
+  if (row.pods > 0) return {row.pods, divided_up(row.gpus, row.pods), 0, row.prefers_rack};
   if (row.gpus <= tray_gpus) return {1, row.gpus};
   const std::int64_t trays = divided_up(row.gpus, tray_gpus),
                      slice = row.slice > 0 ? row.slice : slice_trays();
   const bool takes_one_rack = trays <= (row.slice > 0 ? row.slice : rack_trays);
-  if (takes_one_rack || rack_label.empty()) return {trays, tray_gpus};
+  if (takes_one_rack || row.prefers_rack || rack_label.empty())
+    return {trays, tray_gpus, 0, row.prefers_rack};
   return {divided_up(trays, slice) * slice, tray_gpus, slice};
 }
 
@@ -183,7 +185,8 @@ bool RowCluster::holds(const RowGang& gang) const {
   std::int64_t pods = 0;
   for (const std::int64_t trays : racks) {
     const std::int64_t room = trays * (tray_gpus / gang.gpus_per_pod);
-    pods = gang.slice == 0 ? std::max(pods, room) : pods + room - room % gang.slice;
+    const std::int64_t slice = gang.prefers_rack ? 1 : gang.slice;
+    pods = slice == 0 ? std::max(pods, room) : pods + room - room % slice;
   }
   return pods >= gang.pods;
 }
@@ -192,8 +195,9 @@ std::string RowCluster::form_of(const TraceRow& row, std::int64_t number) const 
   const RowGang gang = gang_of(row);
   const std::int64_t turn = queues.empty() ? 0 : number % std::ssize(queues);
   std::string form;
-  for (const std::int64_t part : {gang.pods, gang.gpus_per_pod, gang.slice, row.limit_seconds,
-                                  row.checkpoint.value_or(0), turn, std::ssize(row.queue)})
+  for (const std::int64_t part :
+       {gang.pods, gang.gpus_per_pod, gang.prefers_rack ? -1 : gang.slice, row.limit_seconds,
+        row.checkpoint.value_or(0), turn, std::ssize(row.queue)})
     form.append(std::to_string(part)).append(1, ' ');
   return form + row.queue + row.priority;
 }

@@ -29,11 +29,13 @@ struct TraceRow {
   std::optional<std::int64_t> start = {}, checkpoint = {};  // nanoseconds
   std::int64_t slice = 0;  // It has this many nodes in each of its racks. With 0, its size decides.
   core::Resubmission resubmit = {};
+  bool prefers_rack = false;  // It has no slices then, and requires nothing.
 };
 
 struct RowGang {
   std::int64_t pods = 1, gpus_per_pod = 1;
   std::int64_t slice = 0;  // pods that share a rack; 0: all
+  bool prefers_rack = false;
 
   std::int64_t gpus() const { return pods * gpus_per_pod; }
 };

@@ -32,13 +32,13 @@ inline constexpr std::array<std::string_view, 4> kNames<Severity> = {"TopologyPl
 static_assert(kNames<Severity>.size() == values_up_to(Severity::kFlavor));
 
 template <>
-inline constexpr std::array<std::string_view, 22> kNames<solver::Obstacle> = {
-    "NoneFits",        "SomeFit",           "LayersShort",       "NoDomains",
-    "UnknownLevel",    "UnknownSliceLevel", "SliceAboveRequest", "SliceSizeMissing",
-    "NoLevel",         "UnknownLayerLevel", "LayerNotLower",     "LayerNotDividing",
-    "SliceRemainder",  "LeaderDoesNotFit",  "GroupShape",        "StaleDomain",
-    "DomainShort",     "Overbooked",        "TreeDoesNotFit",    "TreeBounded",
-    "TreeShortOfPods", "TreeUnknownLevel"};
+inline constexpr std::array<std::string_view, 23> kNames<solver::Obstacle> = {
+    "NoneFits",       "SomeFit",           "LayersShort",       "NoDomains",
+    "UnknownLevel",   "UnknownSliceLevel", "SliceAboveRequest", "SliceSizeMissing",
+    "NoLevel",        "UnknownLayerLevel", "LayerNotLower",     "LayerNotDividing",
+    "SliceRemainder", "LeaderDoesNotFit",  "GroupShape",        "StaleDomain",
+    "DomainShort",    "Overbooked",        "Scattered",         "TreeDoesNotFit",
+    "TreeBounded",    "TreeShortOfPods",   "TreeUnknownLevel"};
 static_assert(kNames<solver::Obstacle>.size() == values_up_to(solver::Obstacle::kTreeUnknownLevel));
 
 template <>
@@ -105,7 +105,7 @@ inline constexpr auto kFields<RoundOutcome> = fields<RoundOutcome>(
 
 template <>
 inline constexpr auto kFields<Admitted> = fields<Admitted>(
-    left_out(&Admitted::workload), left_out(&Admitted::since),
+    left_out(&Admitted::workload), left_out(&Admitted::since), left_out(&Admitted::racks),
     field("admission", &Admitted::admission), field("gang", &Admitted::gang),
     field("grows", &Admitted::grows), field("waitsForChecks", &Admitted::waits_for_checks));
 

@@ -111,7 +111,7 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("suspended", &WorkloadState::suspended), field("theirs", &WorkloadState::theirs),
     field("unreadySince", &WorkloadState::unready_since, INT64_MIN),
     field("version", &WorkloadState::version), field("workload", &WorkloadState::workload),
-    left_out(&WorkloadState::wrong_transition));
+    left_out(&WorkloadState::racks), left_out(&WorkloadState::wrong_transition));
 template <>
 inline constexpr std::array<std::string_view, 12> kNames<GangOrder::What> = {
     "Adopt",  "Evict",  "Stopped", "Activate", "Deactivate", "AvoidNothing",

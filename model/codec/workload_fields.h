@@ -217,7 +217,7 @@ inline constexpr auto kFields<Workload> = fields<Workload>(
     field("isService", &Workload::is_service), field("jobUid", &Workload::job_uid),
     left_out(&Workload::jobs), field("keepsSurplus", &Workload::keeps_surplus),
     field("labels", &Workload::labels), field("limit", &Workload::limit),
-    field("made", &Workload::made, INT64_MIN),
+    field("localityWait", &Workload::locality_wait, -1), field("made", &Workload::made, INT64_MIN),
     field("maxPatience", &Workload::max_patience, INT64_MAX), field("name", &Workload::name),
     field("namespace", &Workload::namespace_name),
     field("neverPreempts", &Workload::never_preempts),

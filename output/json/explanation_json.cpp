@@ -262,6 +262,8 @@ void add_start(const Evidence& evidence, Json& out) {
     for (std::size_t i = 0; i < std::min(kMostGangsNamed, start->in_the_way.size()); ++i)
       own["after"].push_back(start->in_the_way[i]->key());
   }
+  if (evidence.insists_until)
+    out["localityWaitEnds"] = ingest::timestamp_text(*evidence.insists_until);
   if (evidence.due) out["due"] = ingest::timestamp_text(*evidence.due);
   if (const auto& patient = evidence.patient) {
     Json& own = out["patience"] = {{"costGpuHours", patient->gpu_hours},
@@ -295,6 +297,7 @@ Json explanation(const ClusterView& cluster, const Decision& decision, const Evi
                {"topologyAssignment",
                 assignment_json(assignment_of(cluster, placed), AssignmentVersion::kV1Beta1)}});
     }
+    if (!evidence.growth_obstacle.empty()) out["growthObstacle"] = evidence.growth_obstacle;
     for (const core::TreeEvidence& group : evidence.groups_left_out) {
       out["groupsLeftOut"].push_back(tree_json(group));
     }

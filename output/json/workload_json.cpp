@@ -58,6 +58,9 @@ Json metadata_json(const core::Workload& workload, const Json& spec) {
   if (workload.max_patience != INT64_MAX)
     out["annotations"][ingest::annotation::kMaxPatience] =
         config::duration_text(workload.max_patience);
+  if (workload.locality_wait >= 0)
+    out["annotations"][ingest::annotation::kLocalityWait] =
+        config::duration_text(workload.locality_wait);
   if (workload.elastic) out["annotations"][ingest::annotation::kElastic] = "true";
   if (!workload.admission_gated_by.empty()) {
     out["annotations"]["kueue.x-k8s.io/admission-gated-by"] = workload.admission_gated_by;

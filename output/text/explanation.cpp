@@ -149,6 +149,11 @@ std::string placed_text(const ClusterView& cluster, const Decision& decision,
         (each.group == each.left_out ? "" : "group " + each.left_out + ": ") + tree_text(each);
     out += labelled(i == 0 ? "left out" : "", why);
   }
+  if (!evidence.growth_obstacle.empty()) {
+    std::int64_t pods = workload.total_pods();
+    for (const core::PodSetDecision& each : decision.pod_sets) pods -= each.count;
+    out += labelled("left out", counted(pods, "pod", "pods") + ": " + evidence.growth_obstacle);
+  }
   for (const std::string& check : decision.waits_for_checks)
     out += labelled("", "admission waits for check " + check);
   return out;

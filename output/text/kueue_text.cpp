@@ -68,6 +68,8 @@ std::string body(const Refusal& refusal, const TopologySpec& topology) {
     case Obstacle::kDomainShort:
     case Obstacle::kOverbooked:
       return shortfall(refusal, topology);
+    case Obstacle::kScattered:
+      return "topology \"" + topology.name + "\" has room only in too many domains of " + a;
     case Obstacle::kTreeDoesNotFit:
       return "topology \"" + topology.name + "\" doesn't allow to fit the groups of the gang";
     case Obstacle::kTreeBounded:

@@ -167,6 +167,11 @@ std::vector<std::string> summary(const core::ClusterView& cluster, const core::D
     out.push_back(patience_sentences(*evidence.patient));
     out.emplace_back("With the annotation tessera.dev/max-patience: 0s, it would evict now.");
   }
+  if (evidence.insists_until) {
+    out.push_back("It accepts more than the fewest domains from " +
+                  ingest::timestamp_text(*evidence.insists_until) +
+                  ", or at once with the annotation tessera.dev/locality-wait: 0s.");
+  }
   if (evidence.competition.account && decision.outcome == core::Outcome::kWaits)
     out.push_back(past_use_text(evidence.competition));
   Prospects prospects(cluster, cluster.workload(decision.workload), evidence);

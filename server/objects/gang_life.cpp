@@ -135,6 +135,7 @@ void admit(core::WorkloadState& gang, const core::Admitted& admitted, std::int64
   forget_reason(gang);
   forget_eviction(gang);
   gang.checks = admitted.waits_for_checks;
+  gang.racks = admitted.racks;
   gang.cluster_queue = admitted.admission->cluster_queue;
   gang.since = now;
   gang.requeue_at = INT64_MIN;

@@ -333,6 +333,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   status.promise = gang.promise;
   status.in_repair = gang.in_repair;
+  if (gang.admissions > 0 && !gang.admission) out.locality_wait = 0;  // A restart never waits.
   status.predecessor = gang.predecessor;
   if (gang.admissions > 0 || gang.managed) status.queued_since = gang.queued_since();
   status.protection = std::max(status.protection, gang.facts.protection);

@@ -115,7 +115,7 @@ struct Metrics::State {
   struct Queue {
     std::string label;
     prometheus::Counter* admitted;
-    prometheus::Histogram* waits;
+    prometheus::Histogram *waits, *rack_ratios;
     prometheus::Counter *displaced, *stalled;
   };
 
@@ -126,9 +126,13 @@ struct Metrics::State {
     if (const auto at = queues.find(name); at != queues.end()) return at->second;
     const std::string label = queues.size() < kMostQueues ? name : "(other)";
     const std::vector<double> buckets{0.01, 0.1, 1, 10, 60, 300, 900, 3600, 14400, 86400};
-    return queues[label] = {label, &admitted.Add({{"queue", label}}),
-                            &waits.Add({{"queue", label}}, buckets),
-                            &displaced.Add({{"queue", label}}), &stalled.Add({{"queue", label}})};
+    return queues[label] = {
+               label,
+               &admitted.Add({{"queue", label}}),
+               &waits.Add({{"queue", label}}, buckets),
+               &rack_ratios.Add({{"queue", label}}, std::vector<double>{1, 1.25, 1.5, 2, 4}),
+               &displaced.Add({{"queue", label}}),
+               &stalled.Add({{"queue", label}})};
   }
 
   /// Only the leader counts, so that sums over replicas are right.
@@ -176,6 +180,9 @@ struct Metrics::State {
   prometheus::Family<prometheus::Histogram>& waits =
       family(prometheus::BuildHistogram(), registry, "admission_wait_seconds",
              "Time in the queue before an admission.");
+  prometheus::Family<prometheus::Histogram>& rack_ratios =
+      family(prometheus::BuildHistogram(), registry, "admission_rack_ratio",
+             "The racks of a gang of several nodes, divided by the fewest on the empty cluster.");
   prometheus::Counter& retries = total(registry, "retries_avoided_total",
                                        "Waiting workloads that a cycle did not need to evaluate.");
   prometheus::Counter& solves = total(registry, "evaluations_total", "Evaluations of a workload.");
@@ -224,6 +231,7 @@ void Metrics::count(const LifeEvent& event) {
   }
   queue.admitted->Increment();
   queue.waits->Observe(seconds(event.waited));
+  if (event.gang->racks.is_known()) queue.rack_ratios->Observe(event.gang->racks.ratio());
 }
 
 void Metrics::note_gang(const live::GangPtr& before, const live::GangPtr& after, std::int64_t now) {

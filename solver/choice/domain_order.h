@@ -19,6 +19,8 @@ struct DomainOrder {
   First by_slices = First::kRoomier, by_pods = First::kTighter;
   /// The last pods then go to the tightest domain that takes them, instead of the next one.
   bool ends_with_best_fit = false;
+  /// Before all that, a gang takes the fewest domains of its preferred level (search/compact.h).
+  bool takes_fewest = false;
 
   /// The buckets of the count index find only the tightest domain. Other orders scan all domains.
   constexpr bool can_use_buckets() const { return alone == First::kTighter; }
@@ -34,6 +36,8 @@ constexpr DomainOrder order_of(Algorithm algorithm) {
       return {kTighter, kTighter, kTighter, false};
     case Algorithm::kMostFreeCapacity:
       return {kRoomier, kRoomier, kRoomier, false};
+    case Algorithm::kCompact:
+      return {kTighter, kRoomier, kTighter, true, true};
   }
   return {};
 }

@@ -19,11 +19,18 @@ using topology::DomainChoice;
 using topology::LeaderFilters;
 using topology::SliceRemainder;
 
+/// What the algorithm Compact minimizes first, if no single domain of a preferred level has room.
+enum class Closeness : std::uint8_t {
+  kLowestLevel,    // The level of the domain that holds the whole gang.
+  kFewestDomains,  // The number of preferred domains, however far apart they are.
+};
+
 /// Choices of a profile that the search knows.
 struct SearchOptions {
   Algorithm required = Algorithm::kBestFit;
   Algorithm preferred = Algorithm::kBestFit;
   Algorithm unconstrained = Algorithm::kLeastFreeCapacity;
+  Closeness closeness = Closeness::kLowestLevel;
   BalancedPlacement balanced = BalancedPlacement::kOff;
   bool preferred_affinity = true;
   LeaderFilters leader_filters = LeaderFilters::kOwn;

@@ -63,6 +63,7 @@ bool is_invalid(Obstacle obstacle) {
     case Obstacle::kStaleDomain:
     case Obstacle::kDomainShort:
     case Obstacle::kOverbooked:
+    case Obstacle::kScattered:
     case Obstacle::kTreeDoesNotFit:
     case Obstacle::kTreeBounded:
     case Obstacle::kTreeShortOfPods:

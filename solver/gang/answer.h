@@ -55,6 +55,7 @@ enum class Obstacle : std::uint8_t {
   kStaleDomain,        // replacement: pods that would stay are on `level_a`, which is no leaf
   kDomainShort,       // replacement: domain `level_b` of `level` has room for `fits` of `need` pods
   kOverbooked,        // it fits by count, but overlapping cells do not have the room together
+  kScattered,         // it would take `fits` domains of `level_a`, and waits for `need`
   kTreeDoesNotFit,    // a gang tree: proved, no placement of its minimum exists
   kTreeBounded,       // a gang tree: none was found within the steps of its search
   kTreeShortOfPods,   // a gang tree: fewer pods exist than `group` needs; `need`, `fits`

@@ -145,6 +145,10 @@ struct Gang {
   std::vector<GangGroup> groups = {};
 
   bool is_tree() const { return !groups.empty(); }
+  bool has_preferred_level() const {
+    const auto prefers = [](const auto& each) { return each.topology.preferred.has_value(); };
+    return std::ranges::any_of(pod_sets, prefers) || std::ranges::any_of(groups, prefers);
+  }
   bool has_exclusive_group() const {
     return std::any_of(groups.begin(), groups.end(),
                        [](const GangGroup& group) { return group.exclusive.level.has_value(); });

@@ -77,7 +77,14 @@ std::int64_t DomainCounts::count(std::uint32_t pod_class, Scope scope) {
   if (hosts.size() == 1) return on_host(pod_class, hosts[0]);
   const topology::DomainRuns& runs = problem_->runs_of(scope.level);
   std::vector<std::int64_t>& level = counted_[{pod_class, scope.level}];
-  level.resize(scope.level ? runs.level(scope.level.level).size() : 1, -1);
+  const std::vector<std::uint32_t>* only = problem_->classes[pod_class].only.get();
+  if (level.empty()) {
+    level.resize(scope.level ? runs.level(scope.level.level).size() : 1, only != nullptr ? 0 : -1);
+    for (const std::uint32_t host : only != nullptr ? *only : std::vector<std::uint32_t>()) {
+      const std::uint32_t domain = scope.level ? runs.domain_of(scope.level.level, host) : 0;
+      if (domain != topology::DomainRuns::kNone) level[domain] += on_host(pod_class, host);
+    }
+  }
   if (level[scope.domain] >= 0) return level[scope.domain];
   std::int64_t pods = 0;
   const TreeLevel below{scope.level.runs, scope.level.level + 1};

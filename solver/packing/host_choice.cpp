@@ -18,13 +18,27 @@ class HostChoice {
         steps_(steps) {}
 
   std::vector<HostPods> run() {
-    if (!on_.counts.running().empty()) fill_near();
+    if (!on_.counts.running().empty()) {
+      if (on_.problem.choice == DomainChoice::kCompact) first_level_ = preferred_level();
+      fill_near();
+    }
     fill(scope_);
     if (left_ > 0 && !runs_.unlabelled().empty()) fill_hosts(hosts_of(on_.problem, scope_));
     return std::move(out_);
   }
 
  private:
+  /// Returns the finest level above the hosts that the group or one around it prefers.
+  int preferred_level() const {
+    int finest = 0;
+    for (std::uint32_t g = leaf_.group;; g = on_.problem.groups[g].parent) {
+      const TreeLevel level = on_.problem.groups[g].preferred;
+      if (level.runs == scope_.level.runs && level.level < runs_.levels_above_host())
+        finest = std::max(finest, level.level);
+      if (g == 0) return finest;
+    }
+  }
+
   void fill_near() {
     const std::vector<std::uint32_t>& own = on_.problem.groups[leaf_.group].running;
     for (int l = runs_.levels_above_host() - 1; l > scope_.level.level; --l) {
@@ -49,17 +63,19 @@ class HostChoice {
 
   void fill(Scope scope) {
     if (left_ == 0) return;
-    const TreeLevel below{scope.level.runs, scope.level.level + 1};
+    const TreeLevel below{scope.level.runs, std::max(scope.level.level + 1, first_level_)};
+    const bool skips_levels = below.level > scope.level.level + 1;
     const std::int64_t before = left_;
     Filled& filled = on_.filled[{leaf_.pod_class, scope}];
     if (below.level >= runs_.levels_above_host()) {
       fill_hosts(hosts_of(on_.problem, scope));
     } else {
-      if (filled.last && room_in({below, *filled.last}) >= left_) fill({below, *filled.last});
+      if (!skips_levels && filled.last && room_in({below, *filled.last}) >= left_)
+        fill({below, *filled.last});
       std::vector<std::uint32_t> inside;
       const topology::DomainRange range = domains_of(on_.problem, scope, below.level);
       for (std::uint32_t d = range.begin; left_ > 0 && d < range.end; ++d) inside.push_back(d);
-      if (const auto last = fill_fewest(below, inside)) filled.last = last;
+      if (const auto last = fill_fewest(below, inside); last && !skips_levels) filled.last = last;
     }
     filled.pods = left_ > 0 ? on_.counts.fits(leaf_.pod_class, scope) : filled.pods + before;
   }
@@ -110,6 +126,7 @@ class HostChoice {
   const TreePods& leaf_;
   const Scope scope_;
   const topology::DomainRuns& runs_;
+  int first_level_ = 0;  // Pods go straight to the fewest domains of this level.
   std::int64_t left_;
   Steps& steps_;
   std::vector<HostPods> out_;

@@ -8,6 +8,7 @@
 // groups are met, and `min_pods` pods are placed at or below it.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -73,8 +74,13 @@ struct PodClass {
   /// By host: true where the pods may not go (filters, nodes that take no pods). Null: nowhere.
   std::shared_ptr<const std::vector<bool>> barred;
   CountedPods counted = {};
+  /// If this is set, the pods may go only to these hosts, which are sorted. `counted` is then
+  /// empty.
+  std::shared_ptr<const std::vector<std::uint32_t>> only = {};
 
-  bool bars(std::uint32_t host) const { return barred && (*barred)[host]; }
+  bool bars(std::uint32_t host) const {
+    return (barred && (*barred)[host]) || (only && !std::ranges::binary_search(*only, host));
+  }
 };
 
 /// A leaf of the gang tree: equal pods, directly below one group.
@@ -127,7 +133,9 @@ struct TreeProblem {
   std::span<const topology::CellId> cells;  // by host; whoever made the problem keeps them
   std::vector<std::uint32_t> rows;          // of the capacity, by row of the search
   std::vector<std::int64_t> quota;          // what the gang may take; empty: no limit
-  HostTest in_use;                          // some workload uses the host
+  /// Without `quota`, this says how far the gang could grow. It guides the choice of domains.
+  std::vector<std::int64_t> growth_quota;
+  HostTest in_use;  // some workload uses the host
   /// One for each scope of exclusive groups: another gang keeps such a group from owning the host.
   std::vector<HostTest> foreign;
   /// By leaf: pods that run and that the capacity does not know of yet. Empty: none.
@@ -138,6 +146,9 @@ struct TreeProblem {
 
   const topology::DomainRuns& runs_of(TreeLevel level) const {
     return *runs[static_cast<std::size_t>(level.runs)];
+  }
+  std::span<const std::int64_t> quota_to_grow() const {
+    return quota.empty() ? growth_quota : quota;
   }
   const PodClass& class_of(std::uint32_t leaf) const { return classes[pods[leaf].pod_class]; }
   /// True if `inner` is `group` or below it.

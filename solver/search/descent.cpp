@@ -127,11 +127,17 @@ void add_candidates(const SearchProblem& problem, DomainRange range, std::vector
   problem.steps->spend(static_cast<std::int64_t>(out.size() - before));
 }
 
+std::vector<Share> pool_down(const SearchProblem& problem, Start from, int level) {
+  for (; from.level < level; ++from.level) from.shares = pool_children(problem, from.shares);
+  return std::move(from.shares);
+}
+
 Leaves descend(const SearchProblem& problem, int level, std::vector<Share> shares, bool balanced) {
   const int lowest = problem.tree->leaf_level();
   const int pooled_until = balanced ? level : std::min(lowest, problem.request->slice_level);
-  for (; level < pooled_until; ++level) shares = pool_children(problem, shares);
-  for (; level < lowest; ++level) shares = deal_below(problem, level, std::move(shares));
+  shares = pool_down(problem, {level, std::move(shares)}, pooled_until);
+  for (level = std::max(level, pooled_until); level < lowest; ++level)
+    shares = deal_below(problem, level, std::move(shares));
 
   shares.erase(std::remove_if(shares.begin(), shares.end(),
                               [](const Share& s) { return s.pods == 0 && s.leaders == 0; }),

@@ -22,6 +22,9 @@ std::int64_t count_candidates(const CountTable& table, topology::DomainRange ran
 void add_candidates(const SearchProblem& problem, topology::DomainRange range,
                     std::vector<Candidate>& out);
 
+/// The first part of descend(), down to a level that is not below that of the slices.
+std::vector<Share> pool_down(const SearchProblem& problem, Start from, int level);
+
 /// From shares at `level` down to the leaves. `balanced`: levels above the slice level are dealt
 /// domain by domain too.
 Leaves descend(const SearchProblem& problem, int level, std::vector<Share> shares, bool balanced);

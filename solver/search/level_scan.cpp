@@ -121,21 +121,6 @@ std::optional<DomainId> tightest(const SearchProblem& problem, int level) {
   return scan.best();
 }
 
-/// The most slices that one domain of a plain level has.
-std::int64_t most_slices(const SearchProblem& problem, int level) {
-  const PlainLevel row(problem, level);
-  std::int64_t most = 0;
-  const auto look_at = [&](std::uint32_t at) {
-    most = std::max(most, row.slices(at));
-    return true;
-  };
-  const bool searched = row.with_buckets([&](Buckets& buckets, auto numbers_from) {
-    buckets.falling(row.begin(), row.end(), Buckets::Equals::kFirst, numbers_from, look_at);
-  });
-  for (std::uint32_t at = row.begin(); !searched && at < row.end(); ++at) look_at(at);
-  return most;
-}
-
 bool plain(const SearchProblem& problem) {
   return problem.leaders == 0 && !problem.ordering.affinity && problem.ordering.can_use_buckets() &&
          problem.slices() > 0;
@@ -182,6 +167,22 @@ std::optional<DomainId> single_domain(const SearchProblem& problem, int level) {
     best_counts = counts;
   }
   return best;
+}
+
+std::int64_t most_slices(const SearchProblem& problem, int level) {
+  const PlainLevel row(problem, level);
+  std::int64_t most = 0;
+  const auto look_at = [&](std::uint32_t at) {
+    most =
+        std::max(most, row.has_row() ? row.slices(at) : problem.table->at(row.domain(at)).slices);
+    return true;
+  };
+  const auto search = [&](Buckets& buckets, auto numbers_from) {
+    buckets.falling(row.begin(), row.end(), Buckets::Equals::kFirst, numbers_from, look_at);
+  };
+  const bool searched = plain(problem) && row.has_row() && row.with_buckets(search);
+  for (std::uint32_t at = row.begin(); !searched && at < row.end(); ++at) look_at(at);
+  return most;
 }
 
 Shortfall required_shortfall(const SearchProblem& problem, int level) {

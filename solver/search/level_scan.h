@@ -14,6 +14,9 @@ namespace tessera::solver {
 /// The domain of `level` that 4.4 chooses for all slices and leaders; nothing if none does.
 std::optional<topology::DomainId> single_domain(const SearchProblem& problem, int level);
 
+/// Returns the most slices that one domain of the level takes. It costs no steps.
+std::int64_t most_slices(const SearchProblem& problem, int level);
+
 /// How far a required request got on a level where no domain takes it. The level is not empty.
 Shortfall required_shortfall(const SearchProblem& problem, int level);
 

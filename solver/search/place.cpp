@@ -123,7 +123,9 @@ class GangPlacer {
             ordering_for(request, options_, to_count.scores != nullptr),
             options_.balanced,
             &steps_,
-            to_count.worker_filter->excluded < std::ssize(to_count.worker_filter->verdict)};
+            to_count.worker_filter->excluded < std::ssize(to_count.worker_filter->verdict),
+            options_.closeness,
+            live_ != nullptr ? &live_->workers() : nullptr};
   }
 
   void undo(const SearchUnit& unit, std::size_t taken) {

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "solver/search/balanced.h"
+#include "solver/search/compact.h"
 #include "solver/search/descent.h"
 #include "solver/search/level_scan.h"
 
@@ -14,11 +15,6 @@ namespace {
 using topology::DomainId;
 using topology::DomainRange;
 
-/// The level of the first domains, and what each domain gets.
-struct Start {
-  int level = 0;
-  std::vector<Share> shares;
-};
 using Found = std::variant<Start, Shortfall>;
 
 /// Deals slices to domains of one level, one domain after the other (last part of 4.4).
@@ -147,6 +143,7 @@ std::variant<Leaves, Shortfall> search(const SearchProblem& problem) {
   if (auto* shortfall = std::get_if<Shortfall>(&found))
     return even ? std::variant<Leaves, Shortfall>(*even) : *shortfall;
   auto& start = std::get<Start>(found);
+  if (preferred && problem.ordering.takes_fewest) start = compact(problem, std::move(start));
   Leaves leaves = descend(problem, start.level, std::move(start.shares), false);
   if (!even) return leaves;
   problem.steps->spend(static_cast<std::int64_t>(even->size() + leaves.size()));

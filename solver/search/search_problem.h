@@ -14,6 +14,7 @@
 #include "solver/choice/options.h"
 #include "solver/choice/steps.h"
 #include "solver/counting/count_table.h"
+#include "solver/counting/workers.h"
 
 namespace tessera::solver {
 
@@ -27,9 +28,17 @@ struct SearchProblem {
   BalancedPlacement balanced = BalancedPlacement::kOff;
   Steps* steps = nullptr;
   bool has_open_leaf = false;  // Some leaf passes the filter, although none may be shown.
+  Closeness closeness = Closeness::kLowestLevel;
+  Workers* workers = nullptr;  // If it is null, the calling thread does all work.
 
   std::int64_t slices() const { return pods / request->slice_size; }  // K
   Load load() const { return {pods, leaders, request->slice_size, Unit::kSlices}; }
+};
+
+/// The domains of one level at which the descent starts, and what each gets.
+struct Start {
+  int level = 0;
+  std::vector<Share> shares = {};
 };
 
 /// How far the search got when it ended without a placement.

@@ -2,6 +2,9 @@
 #include "solver/trees/candidates.h"
 
 #include <algorithm>
+#include <optional>
+
+#include "solver/trees/group_room.h"
 
 namespace tessera::solver {
 namespace {
@@ -15,6 +18,7 @@ std::int64_t rank_of(DomainChoice choice, std::int64_t load) {
   switch (choice) {
     case DomainChoice::kTightest:
     case DomainChoice::kWholePrice:
+    case DomainChoice::kCompact:
       // Above the whole the parts fit one by one and hardly together: those come last.
       return load <= TreeBounds::kWhole ? -load : load;
     case DomainChoice::kLoosest:
@@ -89,6 +93,12 @@ std::uint32_t CandidateLists::list_of(std::uint32_t group, TreeState& state, Ste
     const std::vector<std::uint32_t>& running = state.counts().running_in(domain.level);
     return !std::binary_search(running.begin(), running.end(), domain.domain);
   };
+  std::optional<GroupRoom> whole;
+  if (problem_->choice == DomainChoice::kCompact && (*shapes_)[group].has_optional_pods()) {
+    whole.emplace(*problem_, *shapes_, group, state.counts(), [&](std::uint32_t leaf) {
+      return problem_->pods[leaf].must + problem_->pods[leaf].more;
+    });
+  }
   std::vector<RankedDomain> list;
   const topology::DomainRange range = domains_of(*problem_, scope, each.required.level);
   for (Scope domain{each.required, range.begin}; domain.domain < range.end && !steps.over();
@@ -106,10 +116,15 @@ std::uint32_t CandidateLists::list_of(std::uint32_t group, TreeState& state, Ste
       found.distance = count_upwards(*problem_, domain, is_new);
     if (problem_->choice == DomainChoice::kWholePrice)
       found.price = count_upwards(*problem_, domain, is_whole);
+    if (whole) {
+      const GroupRoom::Share share = whole->of_all(domain);
+      found.price = (*shapes_)[group].pods - share.pods;
+      found.rank = -share.load;
+    }
     list.push_back(found);
     if (list.size() == problem_->most_candidates) break;
   }
-  steps.spend(bounds.take_steps() + std::ssize(list) / 4 + 4);
+  steps.spend(bounds.take_steps() + (whole ? whole->take_steps() : 0) + std::ssize(list) / 4 + 4);
   lists_.emplace_back(std::move(list));
   return at->second;
 }

@@ -21,8 +21,9 @@ namespace tessera::solver {
 struct RankedDomain {
   std::uint32_t domain = 0;
   /// The least is tried first: levels up to a domain where the gang runs; whole domains that it
-  /// breaks; its load in the order of the profile.
-  std::uint16_t distance = 0, price = 0;
+  /// breaks, or optional pods that it leaves out; its load in the order of the profile.
+  std::uint16_t distance = 0;
+  std::int64_t price = 0;
   std::int64_t rank = 0;
   std::int64_t load = 0;  // TreeBounds::load()
 };

@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <set>
 
+#include "solver/trees/gather.h"
 #include "solver/trees/tree_growth.h"
 #include "solver/trees/tree_waves.h"
+#include "solver/trees/whole_gang.h"
 
 namespace tessera::solver {
 namespace {
@@ -69,18 +71,41 @@ class TreePlacer {
       }
       if (finest_ >= 0) keep_wishes(search.shapes());
     }
+    if (problem_.choice == DomainChoice::kCompact) leave_room_to_grow();
     if (options_.part == TreePart::kElastic) grow();
     return {TreeVerdict::kPlaced, std::move(placed_), steps_.spent()};
   }
 
  private:
-  /// Tries a stricter problem with half of the steps that are left. What it finds is the answer.
-  bool attempt(const TreeProblem& stricter) {
+  /// Tries a stricter problem with half of the steps that are left.
+  std::optional<LeafHosts> search_stricter(const TreeProblem& stricter) {
     TreeSearch search(stricter, steps_.part(steps_.left() / 2));
     const bool placed = search.place(0, kPatienceOfWish) == TreeVerdict::kPlaced;
     steps_.spend(search.steps().spent());
-    if (placed) placed_ = search.state().placed();
-    return placed;
+    return placed ? std::optional(search.state().placed()) : std::nullopt;
+  }
+
+  /// What it finds is the answer.
+  bool attempt(const TreeProblem& stricter) {
+    std::optional<LeafHosts> found = search_stricter(stricter);
+    if (found) placed_ = *std::move(found);
+    return found.has_value();
+  }
+
+  /// If the whole gang fits, the minimum moves there. Otherwise each group has taken the domain
+  /// that holds the most of it.
+  void leave_room_to_grow() {
+    constexpr std::int64_t kMostSteps = 100'000;
+    const std::optional<TreeProblem> whole = as_whole_gang(problem_);
+    if (!whole) return;
+    TreeOptions options = options_;
+    options.part = TreePart::kMinimum;
+    options.max_steps = std::min(kMostSteps, steps_.left() / 2);
+    TreeAnswer answer = place_tree(*whole, options);
+    steps_.spend(answer.steps);
+    if (answer.verdict != TreeVerdict::kPlaced) return;
+    placed_ = options_.part == TreePart::kElastic ? std::move(answer.pods)
+                                                  : minimum_of(problem_, std::move(answer.pods));
   }
 
   /// Many different groups would spend all steps on ranking the domains of a large cluster.
@@ -110,6 +135,10 @@ class TreePlacer {
       std::set<std::uint32_t> refused;
       keep(std::move(groups), level, shapes, refused, kept);
     }
+    if (problem_.choice != DomainChoice::kCompact) return;
+    placed_ = gather({problem_, std::move(kept), std::move(placed_), options_.closeness,
+                      [this](const TreeProblem& confined) { return search_stricter(confined); }},
+                     steps_);
   }
 
   /// Tries the level for all of these groups, else for each half. `refused`: kinds that did not get
@@ -145,7 +174,7 @@ class TreePlacer {
   const TreeOptions& options_;
   Steps steps_;
   const int finest_;
-  std::vector<std::vector<HostPods>> placed_;  // by leaf
+  LeafHosts placed_;
 };
 
 }  // namespace

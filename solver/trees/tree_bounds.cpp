@@ -29,7 +29,7 @@ std::uint64_t look_of_host(const TreeProblem& problem, std::span<const std::uint
 }
 
 bool takes_the_place_of(const PodClass& large, const PodClass& small) {
-  return large.barred == small.barred &&
+  return large.barred == small.barred && large.only == small.only &&
          std::all_of(small.need.parts.begin(), small.need.parts.end(), [&](const Need::Part& part) {
            return std::any_of(large.need.parts.begin(), large.need.parts.end(),
                               [&](const Need::Part& own) {

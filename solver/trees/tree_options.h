@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 
+#include "solver/choice/options.h"
 #include "solver/counting/workers.h"
 
 namespace tessera::solver {
@@ -19,6 +20,7 @@ enum class TreePart : std::uint8_t {
 
 struct TreeOptions {
   TreePart part = TreePart::kMinimum;
+  Closeness closeness = Closeness::kLowestLevel;
   std::int64_t max_steps = INT64_MAX;
   /// A search that gets no further for so many steps goes on in waves (tree_waves.h).
   std::int64_t patience = 2'000;

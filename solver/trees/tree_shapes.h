@@ -31,6 +31,11 @@ struct GroupShape {
   /// Equal numbers: they can also swap their places. Below the number of groups.
   std::uint32_t kind = 0;
 
+  bool has_optional_pods() const {
+    std::int64_t certain = 0;
+    for (const auto& [pod_class, count] : demand) certain += count;
+    return certain < pods;
+  }
   bool needs_all() const { return lacking == std::ssize(open); }
 };
 

@@ -5,6 +5,8 @@
 
 #include "actors/fair_use/use_tracker.h"
 #include "actors/planner/evaluation/allowed_domains.h"
+#include "actors/planner/evaluation/locality.h"
+#include "actors/planner/evaluation/refit.h"
 #include "actors/preemption/shared_searches.h"
 #include "actors/queues/admission_checks.h"
 #include "model/wants_more.h"
@@ -137,6 +139,13 @@ void PlanBuilder::add(std::size_t window, std::size_t item, Decision decision, b
                     grows,
                     context_->now == INT64_MIN ? INT64_MAX : context_->now};
   grows ? context_->worlds->grow(decision, admitted) : context_->worlds->place(decision, admitted);
+  const std::vector<PodSetDecision> grown =
+      grows ? Refit(*context_, *waiting.workload,
+                    *context_->worlds->live().at(waiting.gang).admission)
+                  .decided()
+            : std::vector<PodSetDecision>();
+  admitted.racks = count_racks({waiting.workload->gang, grows ? grown : decision.pod_sets,
+                                context_->definitions->flavors, context_->worlds->cluster()});
   if (context_->shared_searches != nullptr) context_->shared_searches->clear();
   if (context_->use != nullptr) {
     context_->use->charge(waiting.gang, context_->worlds->live());

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/flavors/quota_check.h"
+#include "actors/planner/evaluation/locality.h"
 #include "actors/queues/admission_checks.h"
 #include "model/slots.h"
 #include "solver/lowering/flat_gang.h"
@@ -211,8 +212,34 @@ Planner Planner::in_spec_order() const {
   return copy;
 }
 
+Planner Planner::insisting() const {
+  Planner copy = *this;
+  copy.insists_ = true;
+  return copy;
+}
+
 Attempt Planner::evaluate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                           QuotaRule rule, Allowance& allowance) const {
+  const auto scattered = [&](const Attempt& each) {
+    return scattering({workload.gang, each.pod_sets, flavors_, books.cluster()});
+  };
+  Attempt usual = evaluate_on_good_nodes(workload, queue, books, rule, allowance);
+  std::optional<FlavorRejection> rejection =
+      insists_ && usual.placed ? scattered(usual) : std::nullopt;
+  if (!rejection) return usual;
+  Planner widest = *this;
+  widest.options_.preferred = solver::Algorithm::kCompact;
+  widest.tree_rules_.domains = solver::DomainChoice::kCompact;
+  widest.options_.balanced = solver::BalancedPlacement::kOff;
+  widest.options_.closeness = solver::Closeness::kFewestDomains;
+  Attempt apart = widest.evaluate_on_good_nodes(workload, queue, books, rule, allowance);
+  if (apart.placed && !scattered(apart)) return apart;
+  return {false, {}, rejection->pod_set, {*std::move(rejection)}, {}};
+}
+
+Attempt Planner::evaluate_on_good_nodes(const Workload& workload, const PlanQueue& queue,
+                                        ClusterUsage& books, QuotaRule rule,
+                                        Allowance& allowance) const {
   Attempt anywhere = evaluate_on_any_nodes(workload, queue, books, rule, allowance);
   if (!anywhere.placed) return anywhere;
   const auto prefer = [&](const Workload& narrower) {
@@ -386,6 +413,9 @@ std::vector<PodSetDecision> Planner::decide(std::span<const std::int64_t> counts
 Attempt Planner::tree_attempt(const FlavorProblem& problem, TreeCase of, solver::TreePart part,
                               Allowance& allowance) const {
   Attempt attempt;
+  const bool may_grow =
+      !std::ranges::equal(problem.counts, of.gang->pod_sets, {}, {}, &solver::PodSet::count);
+  if (may_grow && tree_rules_.domains == solver::DomainChoice::kCompact) of.growth_quota = &problem;
   for (const bool with_quota : {false, true}) {
     if (!with_quota && of.held != nullptr) continue;  // growth_obstacle() finds the reason.
     of.quota = with_quota ? &problem : nullptr;

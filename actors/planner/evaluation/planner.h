@@ -91,6 +91,8 @@ class Planner {
   /// The same planner, but pod sets on different flavors are placed in spec order too, not flavor
   /// by flavor: for whoever tries them in other orders (actors/feasibility/any_order.h).
   Planner in_spec_order() const;
+  /// Returns a planner whose evaluate() refuses a placement that has a scattering() (locality.h).
+  Planner insisting() const;
   bool gives_flavor_without_requests() const { return flavor_without_requests_; }
 
   /// Which counts of its pod sets a workload may get.
@@ -121,6 +123,8 @@ class Planner {
                                      const Cluster& cluster) const;
 
  private:
+  Attempt evaluate_on_good_nodes(const Workload& workload, const PlanQueue& queue,
+                                 ClusterUsage& books, QuotaRule rule, Allowance& allowance) const;
   Attempt evaluate_on_any_nodes(const Workload& workload, const PlanQueue& queue,
                                 ClusterUsage& books, QuotaRule rule, Allowance& allowance) const;
   Attempt evaluate_counts(const Workload& workload, std::span<const std::int64_t> counts,
@@ -148,6 +152,7 @@ class Planner {
   solver::SearchOptions options_;
   bool partial_admission_, provisions_;
   bool flavor_without_requests_;
+  bool insists_ = false;
 };
 
 /// What a pod set holds lies on flavors, and what it gets besides must lie on the same ones.

@@ -7,7 +7,8 @@
 namespace tessera::core {
 
 /// Returns a domain that also has room for the gangs that are expected to follow. For a
-/// ComputeDomain, these are its numNodes, or else the gangs that wait in `windows`.
+/// ComputeDomain, these are its numNodes, or else the gangs that wait in `windows`. A gang that is
+/// alone in its ComputeDomain gets a domain too, unless its own levels keep it in one.
 std::optional<Symbol> domain_for_all(const PlanContext& context, const Workload& workload,
                                      const PlanQueue& queue, const SiblingRule& rule,
                                      const std::vector<Window>& windows);

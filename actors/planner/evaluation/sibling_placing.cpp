@@ -73,6 +73,13 @@ Attempt place_among_siblings(const PlanContext& context, const Workload& workloa
   return take(last, choices.back());
 }
 
+Attempt place_waiting_gang(PlanContext context, bool insists, const Workload& workload,
+                           const PlanQueue& queue, const AllowedDomains& allowed) {
+  const Planner insisting = context.planner->insisting();
+  if (insists) context.planner = &insisting;
+  return place_among_siblings(context, workload, queue, allowed);
+}
+
 void blame_siblings(const PlanContext& context, const Workload& workload, const PlanQueue& queue,
                     const AllowedDomains& allowed, RefusedWorkload& refused) {
   const Confinement limits = allowed.required();

@@ -12,6 +12,10 @@ Attempt place_among_siblings(const PlanContext& context, const Workload& workloa
                              const PlanQueue& queue, const AllowedDomains& allowed,
                              Confinement* chosen = nullptr);
 
+/// Does the same for a gang that may insist on the fewest domains.
+Attempt place_waiting_gang(PlanContext context, bool insists, const Workload& workload,
+                           const PlanQueue& queue, const AllowedDomains& allowed);
+
 /// If only its required rules keep the gang from room, this sets the reason of the refusal.
 void blame_siblings(const PlanContext& context, const Workload& workload, const PlanQueue& queue,
                     const AllowedDomains& allowed, RefusedWorkload& refused);

@@ -46,8 +46,9 @@ solver::Refusal tree_refusal(const TreeCase& of, Obstacle obstacle, std::int64_t
 std::optional<solver::Answer> place_uniform(const TreeRules& rules, const TreeCase& of,
                                             const solver::SearchOptions& options) {
   const solver::Gang& gang = *of.gang;
-  if (rules.domains != solver::DomainChoice::kTightest || of.held != nullptr || of.quota != nullptr)
-    return std::nullopt;
+  const bool takes_tightest = rules.domains == solver::DomainChoice::kTightest ||
+                              rules.domains == solver::DomainChoice::kCompact;
+  if (!takes_tightest || of.held != nullptr || of.quota != nullptr) return std::nullopt;
   const std::optional<solver::UniformTree> uniform = solver::uniform_tree(gang);
   if (!uniform) return std::nullopt;
   const solver::FlavorView* open = of.view(uniform->members.front());
@@ -141,6 +142,7 @@ solver::Answer place_case(const TreeRules& rules, const TreeCase& of, solver::Tr
   const PosedTree tree = pose_tree(rules, of);
   solver::TreeOptions search;
   search.part = part;
+  search.closeness = options.closeness;
   search.max_steps = std::min(options.max_steps, rules.max_steps);
   search.workers = &of.books->live_index().workers();
   const solver::TreeAnswer answer = solver::place_tree(tree.problem, search);

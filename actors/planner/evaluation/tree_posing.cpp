@@ -61,8 +61,11 @@ class Poser {
     from_.foreign = [&](solver::ExclusiveScope scope) {
       return of_.books->claims().foreign(*of_.workload, scope, own, cluster_, *capacity);
     };
-    if (of_.quota != nullptr && of_.quota->queue->quota && of_.quota->rule != QuotaRule::kIgnore)
-      add_quota();
+    if (of_.quota != nullptr) {
+      from_.cluster.quota = quota_of(*of_.quota);
+    } else if (of_.growth_quota != nullptr) {
+      from_.cluster.growth_quota = quota_of(*of_.growth_quota);
+    }
     return PosedTree{solver::tree_of_gang(from_), from_.topologies, std::move(opened),
                      from_.with_slices};
   }
@@ -211,22 +214,26 @@ class Poser {
     }
   }
 
-  void add_quota() {
+  /// Also sets what each pod takes of it.
+  std::vector<std::int64_t> quota_of(const FlavorProblem& problem) {
+    std::vector<std::int64_t> quota;
+    if (!problem.queue->quota || problem.rule == QuotaRule::kIgnore) return quota;
     std::map<std::optional<QuotaColumn>, std::uint32_t> rows;
     for (std::size_t p = 0; p < gang_.pod_sets.size(); ++p) {
-      const Amounts one = quota_request(*of_.workload, *of_.quota->queue, p, 1);
+      const Amounts one = quota_request(*of_.workload, *problem.queue, p, 1);
       std::map<std::uint32_t, std::int64_t> parts;  // several resources may share a column
       for (const auto& [resource, flavor] : of_.choice->pod_sets[p].by_resource) {
-        const QuotaCheck check = check_quota(*of_.quota, flavor, {resource, one.get(resource)}, {});
+        const QuotaCheck check = check_quota(problem, flavor, {resource, one.get(resource)}, {});
         if (check.request <= 0 || check.left == topology::kUnlimited) continue;
         const auto [at, fresh] =
             rows.try_emplace(check.column, static_cast<std::uint32_t>(rows.size()));
-        if (fresh) from_.cluster.quota.push_back(std::min(check.left, check.most));
+        if (fresh) quota.push_back(std::min(check.left, check.most));
         parts[at->second] = topology::saturating_add(parts[at->second], check.request);
       }
       for (const auto& [row, value] : parts)
         from_.pod_sets[p].pods.quota.parts.push_back({row, value});
     }
+    return quota;
   }
 
   const TreeRules& rules_;

@@ -42,6 +42,7 @@ struct TreeCase {
   const FlavorProblem* quota = nullptr;  // whose quota bounds the search; null: none does
 
   bool lacks_held = false;  // `gang` is only the rest (solver/replace/rest_tree.h)
+  const FlavorProblem* growth_quota = nullptr;  // TreeProblem describes this.
 
   /// Null: the pod set has no topology flavor.
   const solver::FlavorView* view(std::size_t pod_set) const;

@@ -261,7 +261,8 @@ std::shared_ptr<const ExpectedStart> Backfill::find(const Blocked& gang, Cells c
           : "";
   const bool is_new = !last.start || gang.item.gang == kNoGang ||
                       last.confined_shape != confined_shape || last.item.gang != gang.item.gang ||
-                      last.item.workload != gang.item.workload;
+                      last.item.workload != gang.item.workload ||
+                      last.item.insists != gang.item.insists;
   if (is_new || last.closed != closed || !timeline_.stands(future)) {
     auto start = search(gang, is_new, closed);
     last = {gang.item, std::move(closed), std::move(start), std::move(confined_shape)};
@@ -277,25 +278,25 @@ std::shared_ptr<const ExpectedStart> Backfill::search(const Blocked& gang, bool 
   const PlanQueue& queue = *context_->definitions->queues[gang.queue];
   const AsPlanned planned(*gang.item.workload, queue, *context_);
   const QuotaRule ever = context_->options->ignore_quota ? QuotaRule::kIgnore : QuotaRule::kMaximum;
+  const Planner planner = gang.item.insists ? context_->planner->insisting() : *context_->planner;
   ExpectedStart start;
   std::optional<bool> lacks_room;  // when it was last refused
   const auto fits = [&](ClusterUsage& books) {
     Trial trial(books);
     trial.close(closed, topology::Closure::kExclusive);
-    Attempt attempt = context_->planner->evaluate(*planned, queue, books, context_->rule());
+    Attempt attempt = planner.evaluate(*planned, queue, books, context_->rule());
     if (attempt.placed)
       start.borrowed = borrowed_by(*context_, books.scratch_ledger(), queue, attempt.pod_sets);
     if (attempt.placed) start.pod_sets = std::move(attempt.pod_sets);
     if (!attempt.placed)
-      lacks_room = attempt.refusal() != nullptr ||
-                   !context_->planner->evaluate(*planned, queue, books, ever).placed;
+      lacks_room =
+          attempt.refusal() != nullptr || !planner.evaluate(*planned, queue, books, ever).placed;
     return attempt.placed;
   };
   ClusterUsage& current = context_->worlds->current();
   // These two spare a walk along the whole timeline.
-  if (is_new &&
-      (fits(current) || lacks_room != true ||
-       !context_->planner->evaluate(*planned, queue, context_->worlds->empty(), ever).placed))
+  if (is_new && (fits(current) || lacks_room != true ||
+                 !planner.evaluate(*planned, queue, context_->worlds->empty(), ever).placed))
     return nullptr;
   if (asks_for_locks(*planned)) {  // a future cannot count a lock that it has no row for
     current.open_locks(planned->gang);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/planner/evaluation/as_planned.h"
+#include "actors/planner/evaluation/locality.h"
 #include "actors/planner/evaluation/refit.h"
 #include "actors/planner/evaluation/sibling_placing.h"
 #include "actors/planner/policies/backfill.h"
@@ -99,9 +100,11 @@ class PromisedTurns {
     const WindowItem& item = windows_[w].items[0];
     if (item.grows)
       return allowed_growth(context_, preemptor_, context_.worlds->live().at(item.gang), queue(w));
-    return place_among_siblings(context_,
-                                *AsPlanned::without_siblings(*item.workload, queue(w), context_),
-                                queue(w), AllowedDomains(context_, *item.workload, queue(w)));
+    const bool insists = !item.in_repair && insists_until(*item.workload, context_.options->profile,
+                                                          context_.time()) != INT64_MIN;
+    return place_waiting_gang(context_, insists,
+                              *AsPlanned::without_siblings(*item.workload, queue(w), context_),
+                              queue(w), AllowedDomains(context_, *item.workload, queue(w)));
   }
 
   /// Until an eviction ends, both its preemptor and its victims count against quota. As in

@@ -23,7 +23,7 @@ Metric read_metric(config::ValueReader& file, reader::Value map, const std::stri
       file.choice(map["metric"], path + ".metric", {Metric::kKeys.begin(), Metric::kKeys.end()});
   const auto kind = chosen_kind ? static_cast<Metric::Kind>(*chosen_kind) : Metric::Kind::kGpuUse;
   if (kind != Metric::Kind::kWait && kind != Metric::Kind::kTotalWait) {
-    const Metric share{.kind = kind};
+    const Metric share = Metric::of_kind(kind);
     if (chosen_kind && (map["percentile"] || map["where"]))
       file.report(map, path, std::string(share.key()) + " has no percentile and no where");
     return share;
@@ -61,7 +61,7 @@ void read_bound(config::ValueReader& file, reader::Value value, const std::strin
   out.written = value.text();
   std::erase(out.written, ' ');
   std::string_view text = out.written;
-  const bool is_use = out.metric.wait == nullptr;
+  const bool is_use = out.metric.is_share();
   if (constexpr std::string_view kBaseline = "baseline"; text.starts_with(kBaseline)) {
     text = text == kBaseline ? "*1" : text.substr(kBaseline.size());
     const char sign = text[0];
@@ -72,6 +72,8 @@ void read_bound(config::ValueReader& file, reader::Value value, const std::strin
     const double share = (sign == '-' ? -*amount : *amount) / 100;
     out.form = is_use && sign != '*' ? kPoints : kFactor;
     out.value = sign == '*' ? *amount : is_use ? share : 1 + share;
+  } else if (out.metric.kind == Metric::Kind::kRackRatio) {
+    out.value = file.real(value, path, 1, 1000).value_or(1);
   } else if (!is_use) {
     out.value = file.seconds(value, path).value_or(0);
   } else if (const auto points = number_with(text, "%")) {
@@ -104,8 +106,8 @@ bool Constraint::holds(const Paired& paired) const {
   double over = paired.ours - value;
   if (form == Form::kPoints) over = paired.difference - value;
   if (form == Form::kFactor)
-    over = metric.wait != nullptr ? std::exp(paired.difference) - value
-                                  : paired.ours - value * paired.baseline;
+    over = !metric.is_share() ? std::exp(paired.difference) - value
+                              : paired.ours - value * paired.baseline;
   return is_minimum ? over >= 0 : over <= 0;
 }
 

@@ -131,6 +131,7 @@ class Race {
     result_.held_back = judge(best, plan_.training(), plan_.samples);
     std::vector<Metric> metrics{{.kind = kUsefulShare},
                                 {.kind = kTrainingShare},
+                                Metric::of_kind(kRackRatio),
                                 {&core::Waits::mean, kAllSizes, false, kTotalWait}};
     for (std::size_t size = 0; size < kAllSizes; ++size)
       metrics.push_back({&core::Waits::p95, size, false, kTotalWait});

@@ -204,7 +204,7 @@ output::Plot standings_plot(const RacePlan& plan, const RaceResult& result) {
   output::Plot plot{
       "Objective against GPU use, on the training samples",
       "change of GPU use under load, in points",
-      "change of the " + metric.name() + (metric.wait != nullptr ? ", in %" : ", in points")};
+      "change of the " + metric.name() + (metric.is_share() ? ", in points" : ", in %")};
   plot.lines = false;
   plot.series = {
       {"best", {}, 1}, {"baseline", {{0, 0}}, 6}, {"front", {}, 0}, {"other candidates", {}, 5}};
