@@ -84,6 +84,13 @@ Gang sliced_gang(std::int64_t pods, bool required) {
   return out;
 }
 
+Gang preferring_gang(std::int64_t pods) {
+  Gang out = sliced_gang(pods, false);
+  out.pod_sets[0].topology = {};
+  out.pod_sets[0].topology.preferred = Symbol("rack");
+  return out;
+}
+
 Gang led_gang() {
   Gang out = near_rack(2'304, 19'500);
   PodSet leader = out.pod_sets[0];

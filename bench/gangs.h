@@ -50,6 +50,8 @@ solver::Gang led_gang();
 /// kPreferredRack, or led_gang(), with tolerations for all 256 nodes of a free block. With fewer
 /// nodes the racks of a block could not get even shares.
 solver::Gang whole_block_gang(bool led);
+/// A gang of whole trays that prefers a rack.
+solver::Gang preferring_gang(std::int64_t pods);
 /// Like kOneRack, with an amount of CPU that no other `number` below 12,000 has.
 solver::Gang odd_gang(std::int64_t number);
 

@@ -6,7 +6,9 @@
 // the deltas to all live keys, or, for kLagging, to the key of the request. BM_CannotFit times
 // place_gang() alone: a refusal books nothing, and its text is rendered elsewhere.
 #include <algorithm>
+#include <format>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +16,7 @@
 #include "bench/cache_flush.h"
 #include "bench/rows.h"
 #include "bench/world.h"
+#include "solver/search/assumed_use.h"
 
 namespace tessera::bench {
 namespace {
@@ -213,6 +216,60 @@ void add_hero(std::uint32_t nodes, std::int64_t used_percent, std::int64_t share
   }
 }
 
+/// Times place_gang() alone. If `is_fragmented`, all racks but one have lost a third of their room,
+/// so no block reaches the bound.
+void place_preferring(benchmark::State& state, World& world, const Order& what, int threads,
+                      bool is_fragmented) {
+  Cluster& cluster = world.cluster();
+  const topology::RowAmounts tray = cluster.capacity->rows_of({{topology::gpu_resource(), 4}});
+  solver::AssumedUse holes(*cluster.capacity);
+  const topology::DomainRange racks = cluster.tree->level(1);
+  for (std::uint32_t rack = racks.begin; is_fragmented && rack + 1 < racks.end; ++rack) {
+    const topology::DomainRange hosts = cluster.tree->children(topology::DomainId{rack});
+    for (std::uint32_t host = hosts.begin; host < hosts.end; host += 3) {
+      const topology::CellId cell =
+          cluster.view->cells()[index(cluster.tree->leaf_of(topology::DomainId{host}))];
+      if (cluster.capacity->fits(cell, tray, 1)) holes.take(cell, tray, 1);
+    }
+  }
+  solver::Index index({.max_keys = 32, .max_age_cycles = 10'000, .threads = threads});
+  const auto decide_it = [&] {
+    return place_gang(what.gang, what.counts, what.targets, *cluster.capacity,
+                      topology::Basis::kFree, what.options, &index);
+  };
+  solver::Answer answer = decide_it();
+  Timings timings(state);
+  for (auto _ : state) timings.time([&] { answer = decide_it(); });
+  timings.report();
+  std::set<topology::DomainId> used;
+  if (const auto* placement = std::get_if<solver::Placement>(&answer)) {
+    for (const solver::LeafPods& each : placement->pod_sets[0])
+      used.insert(cluster.tree->ancestor(cluster.tree->domain_of(each.leaf), 1));
+  }
+  state.counters["racks"] = static_cast<double>(used.size());
+}
+
+void add_fewest_racks(std::uint32_t nodes) {
+  using solver::Algorithm;
+  for (const auto& [pods, is_fragmented] :
+       {std::pair(64, false), {64, true}, {2'304, false}, {2'304, true}}) {
+    for (const auto& [algorithm, threads] :
+         {std::pair(Algorithm::kBestFit, 1), {Algorithm::kCompact, 1}, {Algorithm::kCompact, 2}}) {
+      const std::string label =
+          std::format("{}{}, {} thread{}", is_fragmented ? "fragmented, " : "",
+                      topology::kAlgorithmNames.at(std::to_underlying(algorithm)), threads,
+                      threads == 1 ? "" : "s");
+      add_row("BM_FewestRacks" + std::to_string(pods), nodes, label, 500,
+              [=](benchmark::State& state) {
+                World& world = World::shared({Shape::kNvl, nodes, kUsedPercent});
+                Order what = order(preferring_gang(pods), *world.cluster().view);
+                what.options.preferred = algorithm;
+                place_preferring(state, world, what, threads, is_fragmented);
+              });
+    }
+  }
+}
+
 }  // namespace
 
 void add_placement_rows(std::uint32_t nodes) {
@@ -220,6 +277,7 @@ void add_placement_rows(std::uint32_t nodes) {
   add_decisions("BM_SlicedBlock", spec, kSlicedBlock);
   add_decisions("BM_OneRack", spec, kOneRack);
   add_refusals(spec);
+  if (nodes == 100'000) add_fewest_racks(nodes);
   for (const int threads : {1, 2}) {
     if (nodes < 100'000) break;
     add_row("BM_SlicedBlock", nodes, threads == 1 ? "cold, 1 thread" : "cold, 2 threads",

@@ -6,9 +6,10 @@ profiles:
 - name: my-kueue
   algorithm:                        # how domains are chosen, by kind of topology request
     required: BestFit               # BestFit | LeastFreeCapacity | MostFreeCapacity
-    preferred: BestFit
+    preferred: BestFit              # the same, or Compact: the fewest domains
     unconstrained: LeastFreeCapacity
-    trees: Tightest                 # Tightest | Loosest | FewestDomains | WholePrice | LowestId: for groups of a gang tree
+    trees: Tightest                 # Tightest | Loosest | FewestDomains | WholePrice | LowestId | Compact: for groups of a gang tree
+  localityWait: 0s                  # how long a new gang accepts only the fewest domains of its preferred level
   balancedPlacement: Off            # Off | WhenFewer | Kueue: even shares over the chosen domains
   sliceRemainder: Kueue             # Reject | Kueue | SmallerLast: what happens if a slice size does not divide the pods
   elasticSlices: Whole              # Whole | Partial: how a slice beyond the minimum of a gang tree starts

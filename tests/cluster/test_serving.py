@@ -108,7 +108,8 @@ class Sets(ServingCase):
         self.serve(queueFiles=self.queues)
         llm = self.add_set(2, groupIdentity="Hash")
         old = self.running(llm, 4)
-        self.assertEqual(len(self.gangs(llm)), 2)
+        gangs = uids(self.gangs(llm))
+        self.assertEqual(len(gangs), 2)
         backlog = self.add_job("backlog", 2, "gate", queue="main", priorityClassName="urgent")
         self.gang(backlog, "Waiting", "TopologyFit")
 
@@ -117,10 +118,11 @@ class Sets(ServingCase):
             lost, key=lambda x: x["metadata"]["labels"][LWS_KEY + "worker-index"]
         )
         # A real leader takes some time to end, and is replaced in the meantime.
-        self.api.patch(leader, {"metadata": {"finalizers": ["example.com/slow"]}})
+        self.kubelets.slow.add(leader["metadata"]["uid"])
         self.api.delete(path_of(worker))
         self.until("a new leader", lambda: uids(self.pods(llm)) - uids(old))
-        self.api.patch(leader, {"metadata": {"finalizers": None}})
+        self.until("a second Gang", lambda: uids(self.gangs(llm)) - gangs)
+        self.kubelets.remove(leader)
         self.assertEqual(set(map(node_of, self.replaced(llm, lost, 4))), set(map(node_of, old)))
         self.until("two Gangs", lambda: len(self.gangs(llm)) == 2)
         self.assert_none_released(backlog)

@@ -205,6 +205,8 @@ std::string Story::job(std::size_t number) const {
           if_set("activeDeadlineSeconds: $, ", own.limit) + "parallelism: $, template: {" +
           (own.in_rack
                ? "metadata: {annotations: {kueue.x-k8s.io/podset-required-topology: rack}}, "
+           : own.prefers_rack
+               ? "metadata: {annotations: {kueue.x-k8s.io/podset-preferred-topology: rack}}, "
                : "") +
           "spec: {priorityClassName: p$, terminationGracePeriodSeconds: $, containers: [{name: c, "
           "resources: {limits: {nvidia.com/gpu: 4}}}]}}}}",

@@ -19,6 +19,7 @@ struct StoryJob {
   bool in_rack = false, is_urgent = false, recovers_from_memory = false;
   int user = 0;
   int chain = 0;  // If this is positive, it is the label tessera.dev/run.
+  bool prefers_rack = false;
 };
 
 struct StoryEvent {

@@ -191,7 +191,7 @@ TEST_F(Routes, MetricsCountEachEvictionOnceWithItsReason) {
        {R"(evicted_workloads_total{queue="q",reason="Deactivated"} 1)",
         R"(evicted_workloads_total{queue="q",reason="NodeFailures"} 1)",
         R"(admitted_workloads_total{queue="q"} 3)", R"(resource="nvidia.com/gpu"} 12)",
-        R"(free_slots{topology="default"} 3)",
+        R"(admission_rack_ratio_bucket{queue="q",le="1"} 3)", R"(free_slots{topology="default"} 3)",
         R"(startable_segments{size="4",topology="default"} 0)"})
     EXPECT_THAT(text, HasSubstr(line + std::string("\n")));
 }

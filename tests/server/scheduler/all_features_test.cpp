@@ -14,7 +14,7 @@
 namespace tessera::test {
 namespace {
 
-constexpr int kLongestGrace = 40;
+constexpr int kLongestGrace = 40, kLocalityWait = 120;
 
 Story random_story(unsigned seed) {
   std::mt19937 bits(seed);
@@ -104,6 +104,14 @@ void chain_large_jobs(Story& story) {
   if (story.jobs[1].run % 30 == 0) share_by_use(story);
 }
 
+/// The jobs that require no rack wait for one.
+void prefer_racks(Story& story) {
+  story.profile += ", localityWait: " + std::to_string(kLocalityWait) + "s";
+  for (StoryJob& job : story.jobs)
+    job.prefers_rack = job.least == 0 && !job.in_rack && !story.is_kai;
+  if (story.jobs[1].run % 30 == 0) share_by_use(story);
+}
+
 /// The lab gets more Jobs than it can run at once.
 void add_lab_jobs(Story& story) {
   const std::vector<StoryJob> others = story.jobs;
@@ -127,6 +135,7 @@ class StoryCheck {
       const StoryEvent& event = log_[i];
       SCOPED_TRACE(text_of({event}) + "by " + std::to_string(event.by));
       held_[event.job] = event.nodes;
+      if (event.what == "starts" && started_.insert(event.job).second) check_first_start(event);
       if (event.what == "loses") damaged_.insert(event.job);
       if (event.what == "starts") damaged_.erase(event.job);
       ended += event.what == "ends" ? 1U : 0U;
@@ -188,6 +197,13 @@ class StoryCheck {
         return true;
     }
     return false;
+  }
+
+  void check_first_start(const StoryEvent& start) const {
+    const StoryJob& job = story_.jobs[start.job];
+    if (!job.prefers_rack || start.at >= job.at + kLocalityWait) return;
+    for (const int node : start.nodes)
+      EXPECT_EQ(node / 4, start.nodes[0] / 4) << "it has not waited";
   }
 
   void check_holdings() const {
@@ -275,7 +291,8 @@ class StoryCheck {
   const StoryLog log_;
   std::vector<std::vector<int>> held_;         // by job
   std::map<std::size_t, std::size_t> takers_;  // by predecessor
-  std::set<std::size_t> damaged_;              // These have had an open slot since they started.
+  std::set<std::size_t> started_;
+  std::set<std::size_t> damaged_;  // These have had an open slot since they started.
 };
 
 /// TESSERA_FIRST_STORY repeats a seed.
@@ -362,6 +379,17 @@ TEST(AllFeatures, HoldTogetherWithResubmission) {
   });
   check_random_stories(50, [](Story& story) {
     chain_large_jobs(story);
+    return serve_story(story, 20'000, 7);
+  });
+}
+
+TEST(AllFeatures, HoldTogetherWithAWaitForRacks) {
+  check_random_stories(300, [](Story& story) {
+    prefer_racks(story);
+    return story.simulate();
+  });
+  check_random_stories(30, [](Story& story) {
+    prefer_racks(story);
     return serve_story(story, 20'000, 7);
   });
 }

@@ -33,6 +33,8 @@ Outcome run_reclaim_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNo
 Outcome run_tray_history(std::uint64_t seed);
 /// Plays a history in which a long Job is stopped and submitted again.
 Outcome run_chain_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
+/// The jobs declare a wait of that many seconds, and the check expects one of a minute.
+Outcome run_locality_history(std::uint64_t seed, std::int64_t wait = 60);
 /// Plays a history in which the replicas of a service need a rack each. Without `has_rule`, the
 /// product is not told so.
 Outcome run_spread_history(std::uint64_t seed, bool has_rule = true);

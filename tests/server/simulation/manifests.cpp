@@ -218,6 +218,11 @@ Json job_manifest(const JobSpec& job) {
     pod["metadata"]["annotations"] = {{"kueue.x-k8s.io/podset-slice-required-topology", kRackLabel},
                                       {kSliceAnnotation, std::to_string(job.slice)}};
   }
+  if (job.locality_wait > 0) {
+    pod["metadata"]["annotations"] = {{"kueue.x-k8s.io/podset-preferred-topology", kRackLabel}};
+    out["metadata"]["annotations"]["tessera.dev/locality-wait"] =
+        std::to_string(job.locality_wait) + "s";
+  }
   if (job.minimum > 0) {
     pod["metadata"].erase("annotations");
     out["metadata"]["annotations"] = {

@@ -150,6 +150,7 @@ struct JobSpec {
   std::string claim = {};
   std::int64_t slice = 0;  // If it is set, only each slice of this many pods requires one rack.
   std::string pool = {};   // The pods select it. Without one, they use the pool "gpu".
+  std::int64_t locality_wait = 0;  // With so many seconds, the rack is only preferred.
 };
 
 void tolerate_cordon(Json& pod);

@@ -83,6 +83,11 @@ TEST(Histories, OfASpreadServiceKeepTheGuarantees) {
   EXPECT_THAT(run_spread_history(1, false).violation, testing::HasSubstr("beside its sibling"));
 }
 
+TEST(Histories, OfJobsThatWaitForARackKeepTheGuarantees) {
+  play_histories([](std::uint64_t seed) { return run_locality_history(seed); }, 3);
+  EXPECT_THAT(run_locality_history(1, 1).violation, testing::HasSubstr("before its wait is over"));
+}
+
 TEST(Histories, OfDelegatedQueuesReachTheHardCases) {
   std::set<std::string> missing = {"Preempted to accommodate", "could not be replaced",
                                    "another scheduler admitted", "force=true 409", "/binding 201"};

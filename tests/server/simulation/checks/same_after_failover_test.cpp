@@ -239,6 +239,14 @@ std::vector<FailoverState> states_of_preemptors() {
          s.add_job(Scene::urgent(4));
        },
        "urgent Waiting Patience"},
+      {"WaitsForOneRack",
+       [](Scene& s) {
+         s.add_rack("other", 2);
+         s.add_job({"low", 3});
+         s.serve(s.options);
+         s.add_job({.name = "urgent", .pods = 3, .priority_class = "high", .locality_wait = 85});
+       },
+       "urgent Waiting Locality"},
       {"AwaitsADisplacedGang",
        [](Scene& s) {
          s.options = {.profile = "patient", .protected_gpus = 12};
