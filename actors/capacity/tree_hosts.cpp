@@ -2,7 +2,6 @@
 #include "actors/capacity/tree_hosts.h"
 
 #include <algorithm>
-#include <format>
 
 #include "topology/closed_cells.h"
 #include "topology/nodes/locks.h"
@@ -168,11 +167,11 @@ const TreeHosts::Rooms& TreeHosts::rooms(const EmptyRoom& asked) {
   const bool is_alone = std::ranges::any_of(asked.pods.request, [](const topology::Amount& each) {
     return topology::is_lock(each.resource) && each.resource != topology::domain_lock();
   });
-  std::string key = std::format("{} {} {} {} ", asked.flavor.record.name, asked.level,
-                                asked.without_spares, is_alone);
-  for (const auto& [resource, amount] : one) key += std::format("{}={} ", resource.id(), amount);
+  std::vector<std::int64_t> numbers{asked.level, asked.without_spares, is_alone};
+  for (const auto& [resource, amount] : one) numbers.insert(numbers.end(), {resource.id(), amount});
   if (rooms_.size() >= kMostRequests) rooms_.clear();
-  const auto [at, is_new] = rooms_.try_emplace(key + asked.pods.filter.key());
+  const auto [at, is_new] =
+      rooms_.try_emplace({asked.flavor.record.name, asked.pods.filter.key(), std::move(numbers)});
   if (!is_new) return at->second;
   const topology::TopologySpec& topology = asked.flavor.topology.value();
   const topology::DomainRuns& all = runs(topology);

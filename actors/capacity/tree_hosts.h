@@ -94,7 +94,8 @@ class TreeHosts {
   const std::set<std::uint32_t>* deleted_;
   std::map<std::vector<const solver::FlavorView*>, std::vector<topology::CellId>> cells_;
   std::vector<std::pair<Promise, std::int64_t>> promises_;
-  std::map<std::string, Rooms> rooms_;
+  /// The key is the flavor, the node filter, and the other numbers of the question.
+  std::map<std::tuple<std::string, std::string, std::vector<std::int64_t>>, Rooms> rooms_;
   std::map<std::string, std::unique_ptr<topology::DomainRuns>> runs_;
   std::map<std::pair<std::string, const solver::FlavorView*>,
            std::vector<std::vector<std::uint32_t>>>

@@ -2,9 +2,11 @@
 #include "actors/feasibility/unit_room.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "solver/search/place.h"
+#include "topology/nodes/device_sets.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::core {
@@ -153,6 +155,10 @@ LimitingResource::LimitingResource(const topology::Capacity& capacity, const Amo
       resources_.push_back({amount.resource, amount.value, beside.get(amount.resource),
                             capacity.row(amount.resource)});
   }
+  // A request also uses the first of the device sets that equal its own, so its own is the last.
+  std::ranges::reverse(resources_ | std::views::filter([](const Resource& each) {
+                         return topology::is_device_set(each.name);
+                       }));
   // A lock allows one pod. It is the limit only where no resource allows as few.
   std::stable_partition(resources_.begin(), resources_.end(),
                         [](const Resource& each) { return !topology::is_lock(each.name); });

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/fields.h"
 #include "topology/nodes/integer.h"
@@ -14,6 +13,10 @@ namespace {
 
 constexpr std::array<std::string_view, 4> kGroupWords = {"exclusive", "spread", "balance",
                                                          "min-pods"};
+
+/// The annotations with these words have other readers.
+constexpr std::array<std::string_view, 3> kWordsOfAnyGang = {"max-patience", "checkpoint-interval",
+                                                             "locality-wait"};
 
 struct GroupKey {
   std::string_view word, group;  // the latter of the whole gang: empty
@@ -131,10 +134,7 @@ AnnotationPlaces read_group_annotations(FieldReader& context, const ObjectHeader
   Speller speller;
   for (reader::Value v = annotations.first(); v; v = v.next()) {
     const std::optional<GroupKey> key = group_key(v.key());
-    const bool is_preemption_hint = v.key() == annotation::kMaxPatience ||
-                                    v.key() == annotation::kCheckpointInterval ||
-                                    v.key() == annotation::kLocalityWait;
-    if (!key || is_preemption_hint) continue;
+    if (!key || (key->group.empty() && std::ranges::contains(kWordsOfAnyGang, key->word))) continue;
     const std::string field = member("metadata.annotations", v.key());
     if (!key->known()) {
       context.warning(header, v, field,

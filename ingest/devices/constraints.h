@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// SPDX-License-Identifier: Apache-2.0
 // Counts how many claims with one DeviceConstraint a node can serve at once. Pure.
 #pragma once
 

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// SPDX-License-Identifier: Apache-2.0
 // The members of DeviceIndex that turn devices into amounts of resources: what a node offers, and
 // what an allocated claim uses.
 #include <algorithm>

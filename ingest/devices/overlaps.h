@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// SPDX-License-Identifier: Apache-2.0
 // SetOverlaps: which device sets have devices in common, in the whole cluster. Two requests must
 // not count on one device, so a request also uses each set that contains its own. Sets that overlap
 // only in part use one more resource, which stands for their union.

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "ingest/annotations/annotation_keys.h"
-#include "ingest/drafts/shapes.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
 
@@ -57,6 +56,21 @@ GroupDraft* constrain_roles(GangShape& shape, const std::function<bool(std::size
   }
   group->topology = std::move(levels);
   return group;
+}
+
+bool is_flat(const GangShape& shape) {
+  bool flat = true;
+  for_each_group(shape.root, [&](const GroupDraft& group) {
+    if ((group.topology && !group.topology_of_pod_sets) || group.exclusive.level || group.segment ||
+        group.children_needed() != std::ssize(group.children))
+      flat = false;
+    if (!group.is_leaf()) return;
+    const PodRole& role = shape.roles[group.role];
+    // Kueue admits a part of one pod set only.
+    const bool partial = shape.root.is_leaf() && role.pods.min_count == group.min_pods;
+    if (role.given || (group.min_pods != group.count && !partial)) flat = false;
+  });
+  return flat;
 }
 
 void add_kueue_constraints(GangShape& shape, const Where& object) {

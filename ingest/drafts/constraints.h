@@ -46,6 +46,9 @@ SharedTopology kai_constraint(Reading& in, const Cursor& metadata);
 GroupDraft* constrain_roles(GangShape& shape, const std::function<bool(std::size_t)>& wanted,
                             const std::string& name, SharedTopology levels);
 
+/// True if pod sets alone say all that the shape asks for.
+bool is_flat(const GangShape& shape);
+
 /// The level of each role, or of roles with one group name, goes to the group that holds their
 /// pods.
 void add_kueue_constraints(GangShape& shape, const Where& object);

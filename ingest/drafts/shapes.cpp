@@ -7,6 +7,7 @@
 #include <unordered_set>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/drafts/constraints.h"
 #include "ingest/drafts/native_groups.h"
 #include "ingest/drafts/tree_annotations.h"
 #include "ingest/drafts/volcano_requests.h"
@@ -162,21 +163,6 @@ std::vector<std::pair<const GroupDraft*, core::LeafPlace>> leaf_places(const Gan
     leaves.emplace_back(&group, std::move(place));
   });
   return leaves;
-}
-
-bool is_flat(const GangShape& shape) {
-  bool flat = true;
-  for_each_group(shape.root, [&](const GroupDraft& group) {
-    if ((group.topology && !group.topology_of_pod_sets) || group.exclusive.level || group.segment ||
-        group.children_needed() != std::ssize(group.children))
-      flat = false;
-    if (!group.is_leaf()) return;
-    const PodRole& role = shape.roles[group.role];
-    // Kueue admits a part of one pod set only.
-    const bool partial = shape.root.is_leaf() && role.pods.min_count == group.min_pods;
-    if (role.given || (group.min_pods != group.count && !partial)) flat = false;
-  });
-  return flat;
 }
 
 void warn_annotations_above_pods(Reading& in, const GangShape& shape) {

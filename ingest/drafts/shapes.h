@@ -37,9 +37,6 @@ ExpectedPod expected_pod(const GangDraft& gang, const PodRole& role, std::int64_
 /// Returns the leaves in the order of the gang's ranks.
 std::vector<std::pair<const GroupDraft*, core::LeafPlace>> leaf_places(const GangDraft& gang);
 
-/// True if pod sets alone say all that the shape asks for.
-bool is_flat(const GangShape& shape);
-
 /// `segments`: false if the rule has made them itself.
 SharedShape finish_shape(Reading& in, GangShape shape, bool segments = true);
 /// Warns of Kueue's annotations of pods on the object. finish_shape() calls this.

@@ -7,6 +7,7 @@
 
 #include "config/duration.h"
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/drafts/constraints.h"
 #include "ingest/drafts/shapes.h"
 #include "ingest/groups/gang_pods.h"
 #include "ingest/groups/group_levels.h"

@@ -13,6 +13,7 @@
 #include "ingest/objects/pods.h"
 #include "ingest/objects/queue_objects.h"
 #include "ingest/objects/topology_objects.h"
+#include "ingest/objects/volume_reader.h"
 #include "ingest/workloads/pod_group.h"
 #include "ingest/workloads/workload_object.h"
 

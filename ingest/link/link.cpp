@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "ingest/annotations/preemption_hints.h"
+#include "ingest/drafts/constraints.h"
 #include "ingest/drafts/shapes.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/shown_names.h"

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// SPDX-License-Identifier: Apache-2.0
 // Selectors of pods, and the required terms of pod affinity and anti-affinity. Every mode reads
 // them here.
 #pragma once

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// SPDX-License-Identifier: Apache-2.0
 // PersistentVolumeClaims, PersistentVolumes and StorageClasses, as far as they restrict the nodes
 // of a pod. Every mode decides here what a pod may do with a claim.
 #pragma once
@@ -7,12 +6,9 @@
 #include <map>
 
 #include "ingest/devices/records.h"
-#include "ingest/fields/object_header.h"
 #include "model/document/value.h"
 
 namespace tessera::ingest {
-
-class ReadContext;
 
 inline constexpr std::string_view kVolumeClaimKind = "PersistentVolumeClaim",
                                   kVolumeKind = "PersistentVolume",
@@ -34,9 +30,6 @@ struct VolumeObject {
   Phase phase = Phase::kNotCreated;
   bool is_for_one_pod = false;  // Its access mode is ReadWriteOncePod.
 };
-
-/// Adds the object to ReadContext::volume_objects.
-void read_volume_object(ReadContext& context, const ObjectHeader& header, reader::Value root);
 
 /// Returns the names of the claims that a pod or a template mounts.
 std::vector<std::string> volume_claims(reader::Value metadata, reader::Value spec,

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// SPDX-License-Identifier: Apache-2.0
 // Checks the required rules between the pods of an answer and all other pods: pod affinity and
 // anti-affinity in both directions, spreading, and claims that only one pod may use.
 //

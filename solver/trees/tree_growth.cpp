@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "solver/trees/group_room.h"
 #include "solver/trees/tree_search.h"
 
 namespace tessera::solver {
@@ -112,8 +113,7 @@ void start_pods(const std::vector<std::vector<HostPods>>& placed, TreeProblem& p
     }
     merge_hosts(problem.unbooked[leaf]);
     sort_unique(problem.groups[pods.group].running);
-    for (const Need::Part& part : problem.class_of(leaf).quota.parts)
-      problem.quota[part.row] -= part.value * count;
+    take_quota(problem.class_of(leaf).quota, count, problem.quota);
     for (std::uint32_t g = pods.group;; g = problem.groups[g].parent) {
       problem.groups[g].min_pods -= std::min(count, problem.groups[g].min_pods);
       if (g == 0) break;

@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "actors/planner/evaluation/plan.h"
+#include "actors/planner/evaluation/plan_context.h"
 #include "model/sibling_census.h"
 
 namespace tessera::core {

@@ -2,7 +2,6 @@
 #include "actors/planner/evaluation/locality.h"
 
 #include <algorithm>
-#include <format>
 #include <map>
 #include <ranges>
 #include <set>
@@ -205,8 +204,8 @@ bool is_scattering(const FlavorRejection& rejection) {
 
 std::string scattering_text(const FlavorRejection& rejection) {
   const solver::Refusal& refusal = rejection.refusal.value();
-  return std::format("it could start now in {} domains of the level {}, and waits for {}",
-                     refusal.fits, refusal.level_a.view(), refusal.need);
+  return "it could start now in " + std::to_string(refusal.fits) + " domains of the level " +
+         refusal.level_a.str() + ", and waits for " + std::to_string(refusal.need);
 }
 
 std::int64_t insists_until(const Workload& workload, const config::Profile& profile,

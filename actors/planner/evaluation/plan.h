@@ -14,11 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/cache/cluster_cache.h"
-#include "actors/planner/evaluation/engine_options.h"
-#include "actors/planner/evaluation/planner.h"
-#include "actors/planner/evaluation/preemption_state.h"
-#include "actors/queues/definitions.h"
+#include "actors/planner/evaluation/plan_context.h"
 #include "actors/queues/window.h"
 #include "model/cycle_record.h"
 
@@ -52,39 +48,6 @@ struct Plan {
 
   /// Returns true if it admits a gang, or promises room to one.
   bool moves_gangs() const;
-};
-
-class Backfill;
-class NewAdmissions;
-class SharedSearches;
-class UseTracker;
-
-/// What planning works on.
-struct PlanContext {
-  const Definitions* definitions;
-  const Planner* planner;
-  ClusterCache* worlds;
-  const EngineOptions* options;
-  std::size_t most_placed = SIZE_MAX;
-  std::int64_t now = INT64_MIN;
-  const PreemptionState* preemptions = nullptr;  // null: nobody is evicted or promised anything
-  const std::map<std::string, Amounts>* asked = nullptr;  // Window::asked, by KAI Queue
-  Backfill* backfill = nullptr;
-  const NewAdmissions* new_admissions = nullptr;
-  UseTracker* use = nullptr;      // It is null without admissionFairSharing.
-  bool* awaits_budget = nullptr;  // A search for victims sets this if a budget defeats it.
-  SharedSearches* shared_searches = nullptr;  // It is set only during a plan.
-  PreemptionState* planned = nullptr;  // It gets the victims and promises of the plan in progress.
-
-  /// The time from which limits count. `now` is a little later in an engine without a clock.
-  std::int64_t time() const {
-    return std::max<std::int64_t>(0, options->now != INT64_MIN ? options->now : now);
-  }
-
-  QuotaRule rule() const {
-    return options->ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable;
-  }
-  std::int64_t clock() const { return options->clock ? options->clock() : 0; }
 };
 
 class PlanBuilder {

@@ -11,7 +11,7 @@
 #include <span>
 #include <vector>
 
-#include "actors/planner/evaluation/plan.h"
+#include "actors/planner/evaluation/plan_context.h"
 #include "solver/replace/ranks.h"
 
 namespace tessera::core {

@@ -2,7 +2,7 @@
 // Chooses a domain for the first of several gangs that should share one.
 #pragma once
 
-#include "actors/planner/evaluation/plan.h"
+#include "actors/planner/evaluation/plan_context.h"
 
 namespace tessera::core {
 

@@ -2,6 +2,7 @@
 #include "server/kubernetes/reading/volumes.h"
 
 #include "ingest/objects/read_context.h"
+#include "ingest/objects/volume_reader.h"
 
 namespace tessera::kubernetes {
 

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// SPDX-License-Identifier: Apache-2.0
 // Volumes: the VolumeIndex of a cluster, the pods that use each claim, and the objects that must be
 // read again when one of these changes. Mirror owns it.
 #pragma once

@@ -141,6 +141,10 @@ TEST_F(Locality, QuotaBoundsTheRoomThatAnElasticGangLooksFor) {
   const std::string cluster = racks({2, 8, 5}), level = "{nodeLabel: nvidia.com/gpu.clique}, ";
   EXPECT_THAT(run({"schedule"}, cluster + queue(99, level), job.yaml()).out, HasSubstr("r1n[0-7]"));
   EXPECT_THAT(run({"schedule"}, cluster + queue(16, level), job.yaml()).out, HasSubstr("r2n[0-3]"));
+  EXPECT_THAT(
+      run({"schedule", "--config", config("rounds: Kueue")}, cluster + queue(99, level), job.yaml())
+          .out,
+      HasSubstr("r1n[0-7]"));
   EXPECT_THAT(run({"explain", "job/train"}, cluster + queue(16, level), job.yaml()).out,
               HasSubstr("4 pods: the queue has no quota"));
   EXPECT_THAT(run({"explain", "job/train"}, racks({3}), job.yaml()).out,
