@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/planner/evaluation/plan_context.h"
+#include "actors/queues/window.h"
 #include "model/sibling_census.h"
 
 namespace tessera::core {
