@@ -65,6 +65,11 @@ class ClusterUsage {
                      const ClosedDomains::Domains& domains) {
     closed_domains_.set(nodes, domains, capacity_);
   }
+  /// Returns true if the solver places this gang whenever it fits. Less room cannot help it then.
+  bool finds_any_placement(const solver::Gang& gang) const {
+    return gang.pod_sets.size() == 1 && !gang.is_tree() && !cluster().mixes_leaves() &&
+           !spares_.any();
+  }
 
   /// These two are for claims that no admission holds.
   void add_claims(const Claims::List& claims) { claims_.add(claims, capacity_); }

@@ -22,6 +22,12 @@ void Holders::note(const Admitted& admitted, const Held& held) {
   holder.protection = admitted.workload->status.protection;
   holder.is_base = admitted.workload->is_base_gang();
   holder.held = &held;
+  const std::string& uid = admitted.workload->uid;
+  for (std::size_t i = 0; i < sizeof holder.uid_start; ++i)
+    holder.uid_start =
+        holder.uid_start << 8U | (i < uid.size() ? static_cast<std::uint8_t>(uid[i]) : 0U);
+  holder.counted = held.quota;
+  count_quota(holder, 1);
   count_guaranteed(holder, 1);
   count_missing(holder, 1);
   by_gang_[admitted.gang] = by_queue_[*queue].insert(std::move(holder)).first;
@@ -31,9 +37,30 @@ void Holders::forget(GangId gang) {
   const auto known = by_gang_.extract(gang);
   if (!known) return;
   if (known.mapped()->surplus > 0) --with_surplus_;
+  count_quota(*known.mapped(), -1);
   count_guaranteed(*known.mapped(), -1);
   count_missing(*known.mapped(), -1);
   by_queue_.at(known.mapped()->queue).erase(known.mapped());
+}
+
+void Holders::count_quota(const Holder& holder, std::int64_t sign) {
+  for (const Held::Quota& part : holder.counted) {
+    const auto sum = quota_.try_emplace({holder.queue, holder.priority, part.column}).first;
+    // A sum that has overflowed stays at the maximum, since it only serves as an upper bound.
+    if (sum->second < INT64_MAX)
+      sum->second = topology::saturating_add(sum->second, sign * part.amount);
+    if (sum->second == 0) quota_.erase(sum);
+  }
+}
+
+QuotaUse Holders::quota_up_to(QuotaNode queue, std::int64_t priority) const {
+  QuotaUse all;
+  const auto end = quota_.upper_bound({queue, priority, QuotaColumn{UINT32_MAX}});
+  for (auto each = quota_.lower_bound({queue, INT64_MIN, {}}); each != end; ++each) {
+    std::int64_t& sum = all[std::get<QuotaColumn>(each->first)];
+    sum = topology::saturating_add(sum, each->second);
+  }
+  return all;
 }
 
 void Holders::count_guaranteed(const Holder& holder, std::int64_t sign) {

@@ -25,11 +25,15 @@ struct Holder {
   Protection protection = Protection::kNone;
   bool is_base = false;  // Other gangs cannot start without it.
   const Held* held = nullptr;
+  std::uint64_t uid_start =
+      0;  // The first bytes of its uid decide most ties, without a cache miss.
+  std::vector<Held::Quota> counted = {};  // This is its part of Holders::quota_up_to().
 
   /// The lower priority first, then the later admission.
   bool operator<(const Holder& other) const {
     if (priority != other.priority) return priority < other.priority;
     if (since != other.since) return since > other.since;
+    if (uid_start != other.uid_start) return uid_start < other.uid_start;
     return std::tie(admitted.workload->uid, admitted.gang) <
            std::tie(other.admitted.workload->uid, other.admitted.gang);
   }
@@ -46,6 +50,8 @@ class Holders {
 
   const std::set<Holder>& of(QuotaNode queue) const;
   const Holder& at(GangId gang) const { return *by_gang_.at(gang); }
+  /// Returns the quota that the gangs of a queue hold whose priority is at most this.
+  QuotaUse quota_up_to(QuotaNode queue, std::int64_t priority) const;
   bool any_has_surplus() const { return with_surplus_ > 0; }
   /// What gangs that are not preemptible hold at or below a KAI Queue.
   KaiAmounts guaranteed(QuotaNode queue) const;
@@ -53,12 +59,15 @@ class Holders {
   const std::map<QuotaNode, Amounts>& missing() const { return missing_; }
 
  private:
+  void count_quota(const Holder& holder, std::int64_t sign);
   void count_missing(const Holder& holder, std::int64_t sign);
   void count_guaranteed(const Holder& holder, std::int64_t sign);
 
   const Ledger& ledger_;
   std::unordered_map<QuotaNode, std::set<Holder>> by_queue_;
   std::unordered_map<GangId, std::set<Holder>::const_iterator> by_gang_;
+  std::map<std::tuple<QuotaNode, std::int64_t, QuotaColumn>, std::int64_t>
+      quota_;  // The second is a priority.
   std::unordered_map<QuotaNode, Amounts> guaranteed_;
   std::map<QuotaNode, Amounts> missing_;
   std::size_t with_surplus_ = 0;

@@ -33,7 +33,7 @@ bool Evictable::includes(const Occupant& occupant) const {
 }
 
 bool RoomLimits::may_fit(RoomNeed need, const Evictable& evictable, const RackSource& source) {
-  constexpr std::size_t kMostTables = 256;
+  constexpr std::size_t kMostTables = 256, kFirstRacks = 8;
   const std::int64_t pods = std::exchange(need.pods, 0);
   const auto known = std::find_if(tables_.begin(), tables_.end(), [&](const Table& each) {
     return each.need == need && each.evictable == evictable;
@@ -41,14 +41,20 @@ bool RoomLimits::may_fit(RoomNeed need, const Evictable& evictable, const RackSo
   if (known != tables_.end()) {
     tables_.splice(tables_.begin(), tables_, known);
     if (known->seen < changed_.size()) count(*known, changed_racks(*known), source);
-    return known->most >= pods;
+  } else {
+    if (tables_.size() == kMostTables) tables_.pop_back();
+    tables_.push_front({std::move(need), evictable});
   }
-  if (tables_.size() == kMostTables) tables_.pop_back();
-  std::vector<std::uint32_t> racks(need.view->tree().level(need.rack_level).size());
-  std::iota(racks.begin(), racks.end(), 0);
-  tables_.push_front({std::move(need), evictable, std::vector<std::int64_t>(racks.size())});
-  count(tables_.front(), racks, source);
-  return tables_.front().most >= pods;
+  Table& table = tables_.front();
+  const std::size_t all = table.need.view->tree().level(table.need.rack_level).size();
+  while (table.most < pods && table.by_rack.size() < all) {
+    const std::size_t counted = table.by_rack.size();
+    std::vector<std::uint32_t> racks(std::min(all - counted, kFirstRacks + 3 * counted));
+    std::ranges::iota(racks, static_cast<std::uint32_t>(counted));
+    table.by_rack.resize(counted + racks.size());
+    count(table, racks, source);
+  }
+  return table.most >= pods;
 }
 
 void RoomLimits::count(Table& table, std::span<const std::uint32_t> racks,
@@ -77,7 +83,8 @@ std::vector<std::uint32_t> RoomLimits::changed_racks(const Table& table) const {
     if (leaf == UINT32_MAX) continue;
     const std::uint32_t rack = index(tree.ancestor(tree.domain_of(topology::LeafId{leaf}), level)) -
                                tree.level(level).begin;
-    if (racks.empty() || racks.back() != rack) racks.push_back(rack);
+    if (rack < table.by_rack.size() && (racks.empty() || racks.back() != rack))
+      racks.push_back(rack);
   }
   std::sort(racks.begin(), racks.end());
   racks.erase(std::unique(racks.begin(), racks.end()), racks.end());

@@ -37,7 +37,7 @@ class RoomLimits {
   struct Table {
     RoomNeed need;  // Its number of pods is 0.
     Evictable evictable;
-    std::vector<std::int64_t> by_rack = {};
+    std::vector<std::int64_t> by_rack = {};  // Further racks are counted only if these are too few.
     std::int64_t most = 0;  // One domain of the required level takes at most so many pods.
     std::size_t seen = 0;   // It includes so many of `changed_`.
   };

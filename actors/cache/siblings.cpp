@@ -53,13 +53,14 @@ std::int64_t DomainCounts::at(Symbol domain) const {
 }
 
 const DomainCounts& Siblings::counts(const std::string& namespace_name, const SiblingRule& rule) {
-  constexpr std::size_t kMostRulesOfNamespace = 256;
   const std::string scope = rule.namespaces.empty() ? namespace_name : "";
-  std::map<std::string, Tally>& own = tallies_[scope];
-  std::string key = counting_key(rule);
-  if (const auto known = own.find(key); known != own.end()) return known->second.counts;
-  if (own.size() >= kMostRulesOfNamespace) own.clear();
-  Tally& tally = own.emplace(std::move(key), Tally{rule}).first->second;
+  if (new_tallies_left_ == 0) drop_unasked();
+  const auto [at, is_new] = tallies_[scope].try_emplace(counting_key(rule));
+  Tally& tally = at->second;
+  tally.is_asked = true;
+  if (!is_new) return tally.counts;
+  --new_tallies_left_;
+  tally.rule = rule;
   for (const auto& [id, gang] : gangs_) {
     if (reaches(rule, scope, gang.workload->namespace_name))
       tally.counts.add(rule, *gang.workload, *gang.admission, node_of_, 1);
@@ -69,6 +70,18 @@ const DomainCounts& Siblings::counts(const std::string& namespace_name, const Si
     if (reaches(rule, scope, (*pod)->namespace_name)) count(**pod, 1, tally);
   }
   return tally.counts;
+}
+
+/// The rules of waiting gangs are asked for again and again, so they stay however many they are.
+void Siblings::drop_unasked() {
+  constexpr std::size_t kLeastBetweenDrops = 256;
+  new_tallies_left_ = kLeastBetweenDrops;
+  for (auto& [scope, own] : tallies_) {
+    std::erase_if(own, [](const auto& each) { return !each.second.is_asked; });
+    for (auto& [key, tally] : own) tally.is_asked = false;
+    new_tallies_left_ += own.size() / 2;
+  }
+  std::erase_if(tallies_, [](const auto& each) { return each.second.empty(); });
 }
 
 std::vector<const SiblingRule*> Siblings::terms_about(const Workload& workload) {

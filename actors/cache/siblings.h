@@ -55,6 +55,7 @@ class Siblings {
     DomainCounts counts = {};
     /// Under a rule of shares, the pods of one gang in one domain are one sibling.
     std::map<std::pair<std::string, std::uint32_t>, std::int64_t> pods_of_gang = {};
+    bool is_asked = true;  // Someone has asked for it since the last drop_unasked().
   };
   struct Term {
     SiblingRule reverse;
@@ -63,6 +64,7 @@ class Siblings {
   /// The first key is a label value that the term asks for, or empty. The second is counting_key().
   using Terms = std::unordered_map<std::string, std::map<std::string, Term>>;
 
+  void drop_unasked();
   void count(const PodRecord& pod, int sign, Tally& tally);
   void count_terms(const std::vector<SiblingRule>& rules, int sign);
   void for_each_tally(const std::string& namespace_name, const std::function<void(Tally&)>& visit);
@@ -72,7 +74,8 @@ class Siblings {
   NodeOfHost node_of_;
   /// They are by namespace and rule. The rules that name their namespaces have an empty one.
   std::unordered_map<std::string, std::map<std::string, Tally>> tallies_;
-  std::optional<Terms> terms_;  // It exists from the first question on.
+  std::size_t new_tallies_left_ = 0;  // At 0, drop_unasked() is due.
+  std::optional<Terms> terms_;        // It exists from the first question on.
 };
 
 }  // namespace tessera::core

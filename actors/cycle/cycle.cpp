@@ -17,6 +17,16 @@ std::size_t enough_inputs(const CycleLimits& limits) {
   return limits.batch < limits.inputs / 2 ? 2 * limits.batch : limits.inputs;
 }
 
+/// The queue with the lowest share has all its turns in a row, and the plan ends where its window
+/// does. So that queue shows more next time, and those that had no turn show less.
+std::size_t items_for_turn_by_share(std::span<const TurnOutcome> last, std::size_t usual,
+                                    std::size_t batch) {
+  constexpr std::size_t kFew = 2;
+  if (last.empty() || usual <= kFew) return usual;
+  if (last.front().turn == Turn::kNotReached) return kFew;
+  return last.back().turn == Turn::kNotReached ? usual : std::min(batch, 4 * usual);
+}
+
 /// The part of a plan that still counts if owners refused the plan before it: releases and changes.
 /// Owners have given back the refused items by then, so the hashes of the plan do not count.
 std::shared_ptr<PlanReply> voided(const PlanReply& reply) {
@@ -77,6 +87,7 @@ bool may_replace(const Input& input) {
 Cycle::Cycle(std::shared_ptr<const Definitions> definitions, const EngineOptions& options,
              const CycleLimits& limits, CyclePorts& ports)
     : order_(options.profile.rounds),
+      adapts_windows_(!options.fair_sharing.empty() && options.profile.max_patience > 0),
       limits_(limits),
       ports_(&ports),
       inputs_(limits.inputs, enough_inputs(limits)),
@@ -259,7 +270,8 @@ void Cycle::send_step(std::uint32_t queue, std::size_t most) {
   auto step = std::make_shared<QueueStep>(router_.tracks().take_step(queue));
   step->cycle = cycle_;
   step->now = router_.gangs().now();
-  step->most = most;
+  step->most =
+      adapts_windows_ ? items_for_turn_by_share(step->outcomes, most, limits_.batch) : most;
   if (router_.has_due_times()) step->due_by = router_.time();
   ++counters_.messages;
   ports_->to_queue(queue, std::move(step));

@@ -103,6 +103,8 @@ class Cycle {
   void void_plan();
 
   config::Rounds order_;
+  /// The end of a plan can change the order of two evictions, so only a profile with patience does.
+  bool adapts_windows_;
   CycleLimits limits_;
   CyclePorts* ports_;
   EngineCounters counters_;

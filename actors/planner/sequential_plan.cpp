@@ -346,7 +346,7 @@ class SequentialPlan {
         lacks_room_or_quota(attempt) && !attempt.invalid() && may_evict(item, queue);
     Postponement later;
     if (!attempt.placed && !lacks_room_or_quota(attempt)) later.scattering = attempt.rejections[0];
-    if (preempts) told.preemption = preempt(gang, queue, later);
+    if (preempts) told.preemption = preempt(gang, queue, lacking_part(attempt), later);
     if (preempts && !told.preemption && !later.patience && !later.scattering)
       told.detail = preemptor_.obstacle(*planned, queue);
     // The obstacle may be a gang of this plan, which the next one can withdraw.
@@ -482,7 +482,9 @@ class SequentialPlan {
 
   /// A gang is not evicted by the plan that admits it, so that plan ends first.
   std::shared_ptr<const Preemption> preempt(const Applicant& gang, const PlanQueue& queue,
-                                            Postponement& later) {
+                                            double lacking, Postponement& later) {
+    later.patience = lasting_patience(*context_, gang.item, lacking);
+    if (later.patience) return nullptr;
     std::optional<Preemption> found = victims_by_any_right(gang, queue);
     if (found && gang.item.insists) {
       later.scattering = scattering(
@@ -490,7 +492,7 @@ class SequentialPlan {
     }
     if (!found || later.scattering) return nullptr;
     ends_ = only_refuses_ || builder_.must_end_before(queue, found->victims);
-    later.patience = open_patience(*context_, gang.item, *found);
+    later.patience = open_patience(*context_, gang.item, *found, lacking);
     return ends_ || later.patience
                ? nullptr
                : preemptor_.commit(gang.item.gang, gang.workload, queue, *std::move(found));

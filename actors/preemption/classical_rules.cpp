@@ -21,11 +21,7 @@ class ClassicalRules final : public Rules {
     sort_candidates();
     // Within the nominal quota, both attempts are the same.
     if (contest.skips_hopeless && ledger().fits_nominal(demand().queue, demand().use)) return;
-    const bool is_below_nominal =
-        std::all_of(demand().contested.begin(), demand().contested.end(), [&](QuotaColumn column) {
-          return ledger().usage(demand().queue, column) < ledger().nominal(demand().queue, column);
-        });
-    if (!has_others || (!policy.while_borrowing && !is_below_nominal)) return;
+    if (!has_others || (!policy.while_borrowing && !is_below_nominal())) return;
     const bool borrows_first = policy.while_borrowing || has_advantage;
     set_attempts({borrows_first, !borrows_first});
   }
@@ -53,6 +49,12 @@ class ClassicalRules final : public Rules {
  private:
   enum List : std::uint8_t { kHierarchical, kByPriority, kOwn };
 
+  bool is_below_nominal() const {
+    return std::ranges::all_of(demand().contested, [&](QuotaColumn column) {
+      return ledger().usage(demand().queue, column) < ledger().nominal(demand().queue, column);
+    });
+  }
+
   /// Returns true if the preemptor would exceed its nominal quota even without all candidates.
   bool must_borrow() {
     QuotaUse rest = demand().use;
@@ -67,8 +69,8 @@ class ClassicalRules final : public Rules {
   /// A preemptor has the advantage over the gangs outside a subtree whose quota can carry it. The
   /// candidates so far are those of its own queue.
   void add_others() {
-    const bool needs_advantage =
-        contest().skips_hopeless && !policy_.while_borrowing && must_borrow();
+    const bool needs_advantage = contest().skips_hopeless && !policy_.while_borrowing &&
+                                 (!is_below_nominal() || must_borrow());
     QuotaUse rest = demand().use;
     bool advantage = false;
     for (QuotaNode from = demand().queue; ledger().has_parent(from);

@@ -27,6 +27,7 @@ bool loses_more_than(const Admission& growth, Victim& victim) {
 
 void NewAdmissions::begin_instant(const std::set<std::string>& promised) {
   by_gang_ = {};
+  grown_.clear();
   preemptors_ = {};
   overtaken_ = {};
   std::erase_if(own_victims_, [&](const auto& each) { return !promised.contains(each.first); });
@@ -49,6 +50,7 @@ void NewAdmissions::note(const Admitted& admitted, const Promise* promise) {
   if (own.growth)
     own.growth = std::make_shared<Admission>(merged(*own.growth, *admitted.admission));
   if (own.admissions++ == 0 && admitted.grows) own.growth = admitted.admission;
+  if (own.growth) grown_.insert(admitted.gang);
 }
 
 void NewAdmissions::note(GangId gang, const Workload& workload, const Preemption& preemption) {
@@ -72,13 +74,8 @@ bool NewAdmissions::has_admitted(GangId gang) const {
 }
 
 std::shared_ptr<const Admission> NewAdmissions::growth_of(GangId gang) const {
-  const auto own = by_gang_.find(gang);
-  return own == by_gang_.end() ? nullptr : own->second.growth;
-}
-
-bool NewAdmissions::has_growth() const {
-  return std::any_of(by_gang_.begin(), by_gang_.end(),
-                     [](const auto& each) { return each.second.growth != nullptr; });
+  if (!grown_.contains(gang)) return nullptr;
+  return by_gang_.at(gang).growth;
 }
 
 bool NewAdmissions::loses_only_growth(const Victim& victim) const {

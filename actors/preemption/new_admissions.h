@@ -25,13 +25,16 @@ class NewAdmissions {
   void note(const Admitted& admitted, const Promise* promise);
   /// Notes whom `gang` evicts, and that it takes the room of the admissions that it withdraws.
   void note(GangId gang, const Workload& workload, const Preemption& preemption);
-  void forget(GangId gang) { by_gang_.erase(gang); }
+  void forget(GangId gang) {
+    by_gang_.erase(gang);
+    grown_.erase(gang);
+  }
   bool empty() const { return by_gang_.empty() && preemptors_.empty(); }
   /// Returns true if the gang held nothing before this instant.
   bool has_admitted(GangId gang) const;
   /// Returns the pods that a running gang has got in this instant, or null.
   std::shared_ptr<const Admission> growth_of(GangId gang) const;
-  bool has_growth() const;
+  bool has_growth() const { return !grown_.empty(); }
   /// Returns true if the victim loses only such pods.
   bool loses_only_growth(const Victim& victim) const;
   /// Returns true if the gang has just received the room of its victims.
@@ -53,6 +56,7 @@ class NewAdmissions {
   };
 
   std::unordered_map<GangId, Withdrawal> by_gang_;
+  std::set<GangId> grown_;  // These have a Withdrawal::growth.
   std::unordered_map<GangId, Served> preemptors_;
   /// For each gang, these are the preemptors whose room it has taken, directly or through others.
   std::unordered_map<GangId, std::set<GangId>> overtaken_;

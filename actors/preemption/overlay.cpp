@@ -18,14 +18,11 @@ std::int64_t gpus_on_nodes(const Held& held) {
   return gpus;
 }
 
-/// The search for one pod set finds a placement whenever there is one, so it need not be repeated.
 Overlay::Overlay(ClusterUsage& books, const Demand& demand)
     : books_(books),
       demand_(demand),
       trial_(books, demand.place ? Trial::Scope::kAll : Trial::Scope::kOnlyQuota),
-      keeps_placements_(demand.workload->gang.pod_sets.size() == 1 &&
-                        !demand.workload->gang.is_tree() && !books.cluster().mixes_leaves() &&
-                        !books.spares().any()) {}
+      keeps_placements_(books.finds_any_placement(demand.workload->gang)) {}
 
 /// If an admission leaves open where its pods run, it is not known what some of them would free.
 std::int64_t Overlay::surplus(const Holder& holder) const {

@@ -18,6 +18,18 @@ bool policy_allows(PreemptionPolicy::Whom whom, const Workload& gang, const Work
   return whom != Whom::kLowerPriority && gang.created < victim.created;
 }
 
+std::int64_t highest_victim_priority(const Workload& gang, PreemptionPolicy::Whom whom) {
+  using Whom = PreemptionPolicy::Whom;
+  if (whom == Whom::kAny) return INT64_MAX;
+  return topology::saturating_sub(gang.priority, whom == Whom::kLowerPriority ? 1 : 0);
+}
+
+QuotaUse evictable_quota(const Holders& holders, const Workload& gang, QuotaNode queue,
+                         PreemptionPolicy::Whom whom) {
+  if (whom == PreemptionPolicy::Whom::kNever) return {};
+  return holders.quota_up_to(queue, highest_victim_priority(gang, whom));
+}
+
 bool Rules::take_until_fit(bool borrows) {
   return std::any_of(candidates_.begin(), candidates_.end(), [&](Candidate& each) {
     if (!allows(each, borrows)) return false;
@@ -133,14 +145,14 @@ bool Rules::goes_before(const Candidate& a, const Candidate& b) {
   return a.time_at_risk != b.time_at_risk ? a.time_at_risk < b.time_at_risk : *a.holder < *b.holder;
 }
 
-void Rules::sort_candidates() {
+void Rules::sort_candidates(std::size_t first) {
+  const std::span<Candidate> rest = std::span(candidates_).subspan(first);
   // In a loop of its own, the processor loads the workloads of many candidates at once.
   if (contest_.victims == config::Victims::kLeastAtRisk) {
-    for (Candidate& each : candidates_)
+    for (Candidate& each : rest)
       each.time_at_risk = each.holder->admitted.time_at_risk(contest_.now);
   }
-  if (!std::is_sorted(candidates_.begin(), candidates_.end(), goes_before))
-    std::stable_sort(candidates_.begin(), candidates_.end(), goes_before);
+  if (!std::ranges::is_sorted(rest, goes_before)) std::ranges::stable_sort(rest, goes_before);
 }
 
 bool Rules::borrows_contested(QuotaNode node) const {

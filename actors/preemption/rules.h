@@ -43,8 +43,11 @@ class Rules {
   Rules& operator=(const Rules&) = delete;
   virtual ~Rules() = default;
 
-  /// In the order in which the rules take them.
+  /// Those of one queue are in the order in which the rules take them.
   std::vector<Candidate>& candidates() { return candidates_; }
+  /// Sorts those from that position on by rank, then by time at risk, and then as Holder does. None
+  /// may be off the books.
+  void sort_candidates(std::size_t first = 0);
   /// For each attempt in turn, whether the preemptor may borrow in it.
   const std::vector<bool>& attempts() const { return attempts_; }
 
@@ -72,8 +75,6 @@ class Rules {
   void add_undivided(const Holder& holder, std::uint8_t list);
   /// Returns true if the gang uses contested quota, or room that counts by Contest::by_room.
   bool is_in_the_way(const Holder& holder) const;
-  /// The order is by rank, then by time at risk, and then that of Holder.
-  void sort_candidates();
   static bool goes_before(const Candidate& a, const Candidate& b);
   bool borrows_contested(QuotaNode node) const;
   void set_attempts(std::vector<bool> attempts) { attempts_ = std::move(attempts); }
@@ -93,6 +94,12 @@ bool has_not_started(const Candidate& candidate, const Contest& contest);
 
 /// Returns true if a policy with this value lets the gang evict the victim.
 bool policy_allows(PreemptionPolicy::Whom whom, const Workload& gang, const Workload& victim);
+
+/// `whom` is not kNever.
+std::int64_t highest_victim_priority(const Workload& gang, PreemptionPolicy::Whom whom);
+/// Returns the most quota that the gang could free in a queue under this policy.
+QuotaUse evictable_quota(const Holders& holders, const Workload& gang, QuotaNode queue,
+                         PreemptionPolicy::Whom whom);
 
 std::unique_ptr<Rules> classical_rules(const Contest& contest, const PreemptionPolicy& policy);
 /// All outlive the rules.

@@ -56,6 +56,7 @@ class FewestSearch {
       : rules_(rules), overlay_(overlay), now_(now), steps_(steps) {}
 
   Chosen run() {
+    rules_.sort_candidates();
     Candidates pool = those_that_matter();
     if (pool.empty()) return {};
     // Kueue's set is the first to beat.
@@ -289,6 +290,7 @@ Chosen least_at_risk_victims(Rules& rules, Overlay& overlay) {
     overlay.restore_all();
     if (!chosen.victims.empty()) return chosen;
   }
+  if (!cut_short.empty()) rules.sort_candidates();
   for (const bool borrows : cut_short) {
     const Candidates set = victims_by_racks(rules, overlay, borrows);
     if (!set.empty()) return {copies_of(set), false, borrows, SearchEnd::kByRacks};

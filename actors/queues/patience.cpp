@@ -26,8 +26,8 @@ double Patience::cost(std::int64_t queued_since) const {
 }
 
 std::int64_t Patience::end(std::int64_t queued_since) const {
-  const double seconds =
-      cost(queued_since) * static_cast<double>(percent) / (100 * std::max(1.0, preemptor_gpus));
+  const double seconds = cost(queued_since) * std::min(1.0, lacks / lacked) *
+                         static_cast<double>(percent) / (100 * std::max(1.0, preemptor_gpus));
   const double wait =
       std::min(std::ceil(seconds) * kNanosecondsPerSecond, static_cast<double>(longest));
   return topology::saturating_add(queued_since, std::llround(wait));

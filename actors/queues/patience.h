@@ -21,6 +21,9 @@ struct Patience {
   std::int64_t restart_time = 0, percent = 100;
   double preemptor_gpus = 0;
   std::int64_t longest = 0;  // No victims make it wait longer.
+  /// This part of the gang had no room or no quota when they were found, and this part has none
+  /// now. The cost is taken to fall in the same proportion.
+  double lacked = 1, lacks = 1;
 
   /// Returns the GPU-seconds that an eviction at `queued_since` would have lost.
   double cost(std::int64_t queued_since) const;

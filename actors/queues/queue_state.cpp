@@ -136,6 +136,7 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now, const std::str
   }
   row.shape = &shape->second;
   ++row.shape->rows;
+  row.shape->patient_until = INT64_MIN;
   count_request(row, 1);
   if (waiting.insists_until != INT64_MIN) insisting_.emplace(waiting.insists_until, waiting.gang);
   // The workload waits for its back-off first. A later step activates it in end_back_offs().
@@ -171,6 +172,7 @@ void QueueState::remove(GangId gang) {
   insisting_.erase({row.waiting.insists_until, gang});
   unfinished_.erase(gang);
   blocked_.erase(gang);
+  shape.patient_until = INT64_MIN;
   if (--shape.rows == 0) {
     closed_.erase(&shape);
     shapes_.erase(*shape.text);
@@ -205,6 +207,7 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
   // Another gang of the shape may have found victims in this plan, on hosts that are reserved for
   // it.
   const auto patience = row.shape->closed ? row.shape->hope.patience : nullptr;
+  if (outcome.hope.patience != row.shape->hope.patience) row.shape->patient_until = INT64_MIN;
   row.shape->hope = outcome.hope;
   if (!outcome.hope.patience) row.shape->hope.patience = patience;
   close(*row.shape, outcome.evaluated);
@@ -320,6 +323,7 @@ void QueueState::activate(Row& row) {
   if (!row.aside) return;
   aside_.erase(&row);
   row.aside = false;
+  row.shape->patient_until = INT64_MIN;
   drop_head(*row.shape);
   row.shape->active.insert(&row);
   lift_head(*row.shape);
@@ -372,13 +376,17 @@ void QueueState::wake(const Wake& wake) {
 std::int64_t QueueState::end_patience(std::int64_t now) {
   std::int64_t next = INT64_MAX;
   std::vector<Waiting> ended;
-  for (const Shape* shape : closed_) {
+  for (Shape* shape : closed_) {
     if (!shape->hope.patience) continue;
-    for (const Row* row : shape->active) {
-      const std::int64_t end = shape->hope.patience->end(row->waiting.queued_since);
-      if (end <= now) ended.push_back(row->waiting);
-      if (end > now) next = std::min(next, end);
+    if (shape->patient_until <= now) {
+      shape->patient_until = INT64_MAX;
+      for (const Row* row : shape->active) {
+        const std::int64_t end = shape->hope.patience->end(row->waiting.queued_since);
+        if (end <= now) ended.push_back(row->waiting);
+        if (end > now) shape->patient_until = std::min(shape->patient_until, end);
+      }
     }
+    next = std::min(next, shape->patient_until);
   }
   for (const Waiting& waiting : ended) {
     remove(waiting.gang);
@@ -421,6 +429,7 @@ WindowItem QueueState::item_of(const Row& row) const {
   WindowItem item = core::item_of(row.waiting);
   item.shape = row.shape->id;
   item.record = record_of(row);
+  item.patience = row.shape->hope.patience;
   return item;
 }
 

@@ -84,6 +84,8 @@ class QueueState {
     GangId evaluated{};
     std::uint64_t repelled_by = 0;  // Hope describes this.
     Hope hope;
+    /// The patience of its first row ends then. INT64_MIN means that this is not known.
+    std::int64_t patient_until = INT64_MIN;
   };
 
   bool strict() const { return queue_->strategy == QueueStrategy::kStrictFifo; }

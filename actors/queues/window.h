@@ -118,15 +118,16 @@ struct WindowItem {
   std::shared_ptr<const Workload> workload;
   std::uint32_t shape = 0;  // in one queue: equal numbers get equal answers on equal books
   ScanRecord record;        // `rounds: Kueue`
-  std::optional<std::int64_t> evicted_at = {};  // as of Waiting
-  bool grows = false;                           // as of Waiting
-  std::int64_t due = INT64_MIN;                 // as of Waiting
-  std::int64_t queued_since = 0;                // as of Waiting
-  std::uint32_t lane = 0;                       // as of Waiting
-  bool competes = false, is_holder = false;     // as of Waiting
-  bool recovers = false, in_repair = false;     // as of Waiting
-  std::int64_t reserves_from = INT64_MAX;       // as of Waiting
-  bool insists = false;                         // Waiting::insists_until is set.
+  std::optional<std::int64_t> evicted_at = {};    // as of Waiting
+  bool grows = false;                             // as of Waiting
+  std::int64_t due = INT64_MIN;                   // as of Waiting
+  std::int64_t queued_since = 0;                  // as of Waiting
+  std::uint32_t lane = 0;                         // as of Waiting
+  bool competes = false, is_holder = false;       // as of Waiting
+  bool recovers = false, in_repair = false;       // as of Waiting
+  std::int64_t reserves_from = INT64_MAX;         // as of Waiting
+  bool insists = false;                           // Waiting::insists_until is set.
+  std::shared_ptr<const Patience> patience = {};  // It is from the last refusal of its shape.
   bool hides_more = false;  // Its lane has further active gangs, which the window does not show.
 
   bool may_reserve(std::int64_t now) const { return reserves_from <= now; }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <future>
 #include <random>
 #include <thread>
 
@@ -15,7 +16,13 @@ namespace {
 using std::to_string;
 using Verb = api::Write::Verb;
 
-constexpr int kRacks = 556, kQueues = 40, kLenders = 4, kBacklog = 10'000, kEvents = 40;
+constexpr int kQueues = 40, kLenders = 4, kBacklog = 10'000, kEvents = 40;
+
+struct Setup {
+  const char* profile;
+  int racks;
+  int priorities;  // With more than two, the running gangs have all of them too.
+};
 
 /// Milliseconds of processor time.
 struct EventCosts {
@@ -26,11 +33,12 @@ struct EventCosts {
 /// The lenders' gangs are still patient, so each event makes them search without evicting.
 class Cohort {
  public:
-  Cohort(const std::string& folder, bool preempts) : rig_(folder, "goodput") {
+  Cohort(const std::string& folder, Setup setup, bool preempts)
+      : rig_(folder, setup.profile), setup_(setup) {
     std::string text;
-    app::generate_cluster({.racks = kRacks, .queues = kQueues, .preemption = preempts},
+    app::generate_cluster({.racks = setup.racks, .queues = kQueues, .preemption = preempts},
                           [&](std::string_view line) { text += line; });
-    for (const char* value : {"0", "1"}) {
+    for (const char* value : {"0", "1", "2"}) {
       text += std::string(R"({"apiVersion":"kueue.x-k8s.io/v1beta2",)") +
               R"("kind":"WorkloadPriorityClass","value":)" + value + R"(,"metadata":{"name":"p)" +
               value + "\"}}\n";
@@ -61,6 +69,20 @@ class Cohort {
     return costs;
   }
 
+  /// Returns the elapsed milliseconds for the last gang of the backlog, once the second engine
+  /// exists.
+  double explain() {
+    double began = 0;
+    for (const int number : {jobs_ - 2, jobs_ - 1}) {
+      std::promise<void> answered;
+      began = seconds_now();
+      rig_.service().explain("default/job-j" + to_string(number), true,
+                             [&](const auto&) { answered.set_value(); });
+      answered.get_future().wait();
+    }
+    return 1000 * (seconds_now() - began);
+  }
+
  private:
   static double cost_of(const std::function<void(int)>& event) {
     const double before = processor_seconds();
@@ -84,14 +106,18 @@ class Cohort {
            "\n";
   }
 
+  int any_priority() {
+    return static_cast<int>(random_() % static_cast<unsigned>(setup_.priorities));
+  }
+
   void fill_racks() {
     const std::vector<std::vector<int>> full_racks = {
         {16, 2}, {8, 8, 1, 1}, {8, 4, 2, 2, 1, 1}, {4, 4, 4, 2, 2, 1, 1}};
-    constexpr int kRacksOfLenders = kLenders * (kRacks / kQueues / 2);
+    const int racks_of_lenders = kLenders * (setup_.racks / kQueues / 2);
     std::vector<std::pair<int, int>> gangs;  // Each has its pods and its queue.
-    for (int rack = 0; rack < kRacks; ++rack) {
+    for (int rack = 0; rack < setup_.racks; ++rack) {
       const int queue =
-          rack < kRacksOfLenders ? rack % kLenders : kLenders + rack % (kQueues - kLenders);
+          rack < racks_of_lenders ? rack % kLenders : kLenders + rack % (kQueues - kLenders);
       for (const int pods : full_racks[random_() % full_racks.size()])
         gangs.emplace_back(pods, queue);
     }
@@ -99,8 +125,13 @@ class Cohort {
     std::shuffle(gangs.begin(), gangs.end(), random_);
     std::stable_sort(gangs.begin(), gangs.end(),
                      [](const auto& a, const auto& b) { return a.first > b.first; });
-    for (const auto& [pods, queue] : gangs)
-      rig_.send(writes_of(running_.emplace_back(job(pods, queue, 1))));
+    const auto at_once = static_cast<std::size_t>(1 + setup_.racks / 600);
+    std::string text;
+    for (const auto& [pods, queue] : gangs) {
+      text += running_.emplace_back(job(pods, queue, setup_.priorities > 2 ? any_priority() : 1));
+      if (running_.size() % at_once == 0 || running_.size() == gangs.size())
+        rig_.send(writes_of(std::exchange(text, {})));
+    }
     if (rig_.admitted() != gangs.size()) give_up("the racks of the cohort are not full");
   }
 
@@ -110,12 +141,13 @@ class Cohort {
     std::string text;
     for (int i = 0; i < kBacklog; ++i) {
       const int pods = static_cast<int>(1U << doublings(random_));
-      text += job(pods, i % kQueues, static_cast<int>(random_() % 2));
+      text += job(pods, i % kQueues, any_priority());
       if (i % 1000 == 999) rig_.send(writes_of(std::exchange(text, {})));
     }
   }
 
   InProcess rig_;
+  const Setup setup_;
   // NOLINTNEXTLINE(cert-msc51-cpp): every run has the same jobs
   std::mt19937 random_{1};
   int jobs_ = 0;
@@ -124,10 +156,23 @@ class Cohort {
 
 }  // namespace
 
-void report_cohort(const std::string& folder) {
-  const EventCosts baseline = Cohort(folder, false).measure();
+void report_full_cluster(const std::string& folder, int racks) {
+  const Setup setup{"general", racks, 3};
+  const double baseline = Cohort(folder, setup, false).measure().end_of_gang;
   std::filesystem::remove_all(folder);
-  const EventCosts costs = Cohort(folder, true).measure();
+  Cohort cohort(folder, setup, true);
+  const double cost = cohort.measure().end_of_gang;
+  report(to_string(racks) + " full racks, 40 queues, 10000 waiting: a gang ends", cost, "ms", 0,
+         std::max(50.0, 3 * baseline));
+  report("  against queues that never preempt", cost / baseline, "times");
+  report("  /explain", cohort.explain(), "ms", 0, 200);
+}
+
+void report_cohort(const std::string& folder) {
+  constexpr Setup kSetup{"goodput", 556, 2};
+  const EventCosts baseline = Cohort(folder, kSetup, false).measure();
+  std::filesystem::remove_all(folder);
+  const EventCosts costs = Cohort(folder, kSetup, true).measure();
   report("40 queues that reclaim, 10000 waiting: a gang ends", costs.end_of_gang, "ms", 0, 60);
   report("  against queues that never preempt", costs.end_of_gang / baseline.end_of_gang, "times");
   report("  another scheduler's pod comes and goes", costs.foreign_pod, "ms", 0, 10);

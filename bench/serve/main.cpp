@@ -347,6 +347,7 @@ struct Row {
   void (*run)(const Place&);
 };
 constexpr Row kRows[] = {
+    {"full", [](const Place& place) { report_full_cluster(place.folder, 5556); }},
     {"throughput", throughput},
     {"replay", replays},
     {"latency", latency},
@@ -369,7 +370,8 @@ int main(int argc, char** argv) {
   const std::vector<std::string> words(argv, argv + argc);
   if (argc < 3) {
     std::fputs(
-        "usage: serve_bench TESSERA FOLDER [throughput replay latency http recovery large-nodes "
+        "usage: serve_bench TESSERA FOLDER [full throughput replay latency http recovery "
+        "large-nodes "
         "changes joins backlog busy busy-tenth cohort days months]\n",
         stderr);
     return 2;

@@ -150,8 +150,11 @@ class WatchStream : public http::Stream {
     if (next_reasons_.valid() && has_next_reasons()) view_.reasons = next_reasons_.get();
   }
 
+  static std::string head_of_line(const char* type) {
+    return R"({"type":")" + std::string(type) + R"(","object":)";
+  }
   static std::string line(const char* type, const std::string& object) {
-    return R"({"type":")" + std::string(type) + R"(","object":)" + object + "}\n";
+    return head_of_line(type) + object + "}\n";
   }
 
   std::string bookmark(const std::string& more) const {
@@ -165,11 +168,15 @@ class WatchStream : public http::Stream {
   void write(const WatchCache::Event& event, std::string& out) const {
     const bool was = event.before && view_.selector.matches(event.before);
     const bool is = event.after && view_.selector.matches(event.after);
-    if (was || is)
-      out += line(!is   ? "DELETED"
-                  : was ? "MODIFIED"
-                        : "ADDED",
-                  view_.text(is ? event.after : event.before, event.version));
+    if (!was && !is) return;
+    const api::Item& item = is ? event.after : event.before;
+    out += head_of_line(!is ? "DELETED" : was ? "MODIFIED" : "ADDED");
+    if (view_.table || event.version == 0) {
+      out += view_.text(item, event.version);
+    } else {
+      options_.texts->append(item, view_.api_version, event.version, is, out);
+    }
+    out += "}\n";
   }
 
   View view_;

@@ -11,6 +11,7 @@
 
 #include "server/api/selector.h"
 #include "server/http/message.h"
+#include "server/routes/event_texts.h"
 #include "server/views/survey.h"
 
 namespace tessera::server {
@@ -40,7 +41,7 @@ struct WatchOptions {
   std::int64_t until = INT64_MAX;      // of the steady clock
   std::size_t buffer_bytes = 0;        // of changes that may wait for a client who does not read
   std::function<bool()> allowed = {};  // the watch ends when this is false
-  std::shared_ptr<void> ticket = {};   // kept while the watch is open
+  std::shared_ptr<EventTexts> texts = {};  // All open watches share it, so it also counts them.
   /// A table needs this, which is Service::judge().
   std::function<void(std::function<void(api::Answer<Summaries>)>)> judge = {};
 };

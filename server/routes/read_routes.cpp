@@ -66,10 +66,10 @@ Routed list(const Call& call, View view, const ListQuery& query, WatchCache::Ran
 }
 
 Routed watch(const Call& call, View view, const ListQuery& query, WatchCache::Range range,
-             const std::shared_ptr<void>& watches) {
+             const std::shared_ptr<EventTexts>& watches) {
   constexpr std::uint64_t kLongest = 1'000'000'000;  // seconds
   WatchOptions options{{}, query.initial_events, query.bookmarks && !view.table};
-  options.ticket = watches;
+  options.texts = watches;
   options.allowed = call.is_known;
   options.judge = std::bind_front(&Service::judge, &call.service);
   if (watches.use_count() - 1 > call.settings.max_watches)
@@ -133,7 +133,8 @@ Routed read_part(const Call& call, const Resource& resource, const live::GangPtr
 
 }  // namespace
 
-Routed read_objects(Call& call, const Resource& resource, const std::shared_ptr<void>& watches) {
+Routed read_objects(Call& call, const Resource& resource,
+                    const std::shared_ptr<EventTexts>& watches) {
   const http::Request& request = call.request;
   const auto query = query_of(call);
   if (!query) return std::unexpected(query.error());

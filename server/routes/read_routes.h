@@ -5,10 +5,12 @@
 #include <memory>
 
 #include "server/routes/call.h"
+#include "server/routes/event_texts.h"
 
 namespace tessera::server {
 
 /// GET of an object, a part of it, a list or a watch. Each open watch keeps a copy of `watches`.
-Routed read_objects(Call& call, const Resource& resource, const std::shared_ptr<void>& watches);
+Routed read_objects(Call& call, const Resource& resource,
+                    const std::shared_ptr<EventTexts>& watches);
 
 }  // namespace tessera::server

@@ -13,6 +13,7 @@
 #include <string>
 
 #include "server/routes/call.h"
+#include "server/routes/event_texts.h"
 #include "server/service/liveness.h"
 
 namespace tessera::server {
@@ -61,7 +62,7 @@ class Router : public http::Handler {
 
   const Reload reload_;
   const bool only_metrics_, open_;
-  const std::shared_ptr<void> watches_ = std::make_shared<char>();
+  const std::shared_ptr<EventTexts> watches_ = std::make_shared<EventTexts>();
   std::shared_ptr<const Liveness> liveness_;
 
   std::function<kubernetes::ReplicaStatus()> replica_;

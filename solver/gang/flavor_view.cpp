@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <bitset>
 #include <utility>
 
 #include "topology/chunked_rows.h"
@@ -47,6 +48,22 @@ Symbol missing_label(const topology::NodeRecord& node, const topology::TopologyS
     if (!node.labels.find(label)) return label;
   }
   return {};
+}
+
+/// Empties the lists of all requirements NotIn, or of all requirements In if there are none.
+/// Returns those requirements as they were.
+std::vector<topology::LabelRequirement> take_lists(topology::NodeFilter& filter) {
+  std::vector<topology::LabelRequirement> taken;
+  for (const auto op : {topology::LabelOperator::kNotIn, topology::LabelOperator::kIn}) {
+    if (!filter.required || !taken.empty()) break;
+    for (topology::NodeSelectorTerm& term : *filter.required) {
+      for (topology::LabelRequirement& each : term.expressions) {
+        if (each.op == op && !each.values.empty())
+          taken.push_back({each.key, op, std::exchange(each.values, {})});
+      }
+    }
+  }
+  return taken;
 }
 
 template <class Table>
@@ -98,19 +115,10 @@ const FlavorView::Seen& FlavorView::look_up(const topology::NodeFilter& filter,
     forget_unused();
   }
   const std::string key = filter.key();
-  std::shared_ptr<FilterClass>& passing = classes_[std::to_string(levels) + " " + key];
-  if (!passing) {
-    passing = std::make_shared<FilterClass>();
-    passing->id = next_id_++;
-    passing->filter = filter;
-    passing->levels = levels;
-    passing->filter.adopt_symbols();
-    passing->verdict.assign(tree_->leaf_count(), 0);
-    CausePositions positions;
-    for (std::uint32_t leaf = 0; leaf < tree_->leaf_count(); ++leaf) {
-      test_leaf(*passing, LeafId{leaf}, &positions);
-    }
-  }
+  const std::string class_key = std::to_string(levels) + " " + key;
+  const auto equal = classes_.find(class_key);
+  const auto passing = equal != classes_.end() ? equal->second : new_class(filter, levels);
+  classes_.try_emplace(class_key, passing);
   Seen seen{filter, passing, nullptr};
   if (!filter.preferred.empty()) {
     std::shared_ptr<ScoreTable>& scores = scores_[key + filter.preferred_key()];
@@ -126,6 +134,59 @@ const FlavorView::Seen& FlavorView::look_up(const topology::NodeFilter& filter,
     seen.scores = scores;
   }
   return seen_.insert_or_assign(hash, std::move(seen)).first->second;
+}
+
+/// Filters often differ only in a list of hosts or racks. A node with none of the listed values has
+/// the same verdict as under empty lists, so only the others are tested.
+std::shared_ptr<FilterClass> FlavorView::new_class(const topology::NodeFilter& filter,
+                                                   LevelMask levels) const {
+  constexpr std::size_t kBits = 8192, kMostLists = 8;
+  topology::NodeFilter base = filter;
+  base.preferred.clear();
+  const std::vector<topology::LabelRequirement> lists = take_lists(base);
+  const bool derives =
+      !lists.empty() && lists.size() <= kMostLists && tree_->topology().host_level();
+  auto passing = derives ? std::make_shared<FilterClass>(*look_up(base, levels).filter_class)
+                         : std::make_shared<FilterClass>();
+  passing->id = next_id_++;
+  passing->filter = filter;
+  passing->levels = levels;
+  passing->filter.adopt_symbols();
+  passing->verdict.resize(tree_->leaf_count());
+  CausePositions positions;
+  if (!derives) {
+    for (std::uint32_t leaf = 0; leaf < tree_->leaf_count(); ++leaf)
+      test_leaf(*passing, LeafId{leaf}, &positions);
+    return passing;
+  }
+  for (const topology::LabelRequirement& list : lists) {
+    const std::optional<Symbol> label = list.key.symbol();
+    if (!label) continue;
+    std::bitset<kBits> may_be_listed;
+    for (const topology::AskedText& value : list.values) {
+      if (const auto symbol = value.symbol()) may_be_listed[symbol->id() % kBits] = true;
+    }
+    const std::vector<Symbol>& values = label_column(*label);
+    for (std::uint32_t leaf = 0; leaf < values.size(); ++leaf) {
+      if (may_be_listed[values[leaf].id() % kBits]) test_leaf(*passing, LeafId{leaf}, &positions);
+    }
+  }
+  return passing;
+}
+
+Symbol FlavorView::label_of(LeafId leaf, Symbol key) const {
+  const auto hosts = tree_->nodes(leaf);
+  return hosts.empty() ? Symbol()
+                       : nodes_[index(hosts.front())].labels.find(key).value_or(Symbol());
+}
+
+const std::vector<Symbol>& FlavorView::label_column(Symbol key) const {
+  constexpr std::size_t kMostColumns = 16;
+  if (labels_.size() == kMostColumns && !labels_.contains(key)) labels_.clear();
+  std::vector<Symbol>& values = labels_[key];
+  for (auto leaf = static_cast<std::uint32_t>(values.size()); leaf < tree_->leaf_count(); ++leaf)
+    values.push_back(label_of(LeafId{leaf}, key));
+  return values;
 }
 
 void FlavorView::forget_unused() const {
@@ -210,9 +271,11 @@ void FlavorView::leaf_changed(LeafId leaf) {
   }
   for (const auto& [key, passing] : classes_) test_leaf(*passing, leaf, nullptr);
   for (const auto& [key, scores] : scores_) set_score(*scores, leaf);
+  for (auto& [key, values] : labels_) values[index(leaf)] = label_of(leaf, key);
 }
 
 void FlavorView::slots_moved(topology::SlotShift shift, LeafId from) {
+  labels_.clear();
   if (shift.across) {  // scores are by domain
     seen_.clear();
     scores_.clear();

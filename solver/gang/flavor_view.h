@@ -87,6 +87,10 @@ class FlavorView {
     std::shared_ptr<const ScoreTable> scores;
   };
   const Seen& look_up(const topology::NodeFilter& filter, LevelMask levels) const;
+  std::shared_ptr<FilterClass> new_class(const topology::NodeFilter& filter,
+                                         LevelMask levels) const;
+  const std::vector<Symbol>& label_column(Symbol key) const;
+  Symbol label_of(topology::LeafId leaf, Symbol key) const;
   /// Positions of causes by kind and text.
   using CausePositions = std::unordered_map<std::string, std::size_t>;
   void test_leaf(FilterClass& passing, topology::LeafId leaf, CausePositions* positions) const;
@@ -105,6 +109,8 @@ class FlavorView {
   mutable std::uint64_t next_id_ = 1;
   mutable std::map<std::string, std::shared_ptr<FilterClass>> classes_;
   mutable std::map<std::string, std::shared_ptr<ScoreTable>> scores_;
+  mutable std::unordered_map<Symbol, std::vector<Symbol>>
+      labels_;                                            // These are values, by key and LeafId.
   mutable std::unordered_map<std::uint64_t, Seen> seen_;  // by NodeFilter::hash()
 };
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/planner/evaluation/as_planned.h"
+#include "actors/planner/evaluation/locality.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::core {
@@ -18,14 +19,15 @@ std::int64_t pods_in(const Attempt& attempt) {
 /// The first list of closed domains needs no new node filter here. Returns nothing unless all pods
 /// get nodes, because a refusal would name the lock.
 std::optional<Attempt> place_quickly(const PlanContext& context, const Workload& workload,
-                                     const PlanQueue& queue, const Confinement& limits) {
+                                     const PlanQueue& queue, const Confinement& limits,
+                                     ClusterUsage& books, QuotaRule rule) {
   const auto closing = std::find_if(limits.begin(), limits.end(), [](const DomainLimit& each) {
     return !each.rule->joins() && !each.domains.empty();
   });
   if (closing == limits.end()) return std::nullopt;
   ClusterCache& cache = *context.worlds;
-  cache.current().close_domains(cache.label_domains().of(closing->rule->level, cache.nodes()),
-                                closing->domains);
+  books.close_domains(cache.label_domains().of(closing->rule->level, cache.nodes()),
+                      closing->domains);
   Confinement others;
   for (const DomainLimit& each : limits)
     others.push_back(&each == &*closing ? DomainLimit{each.rule} : each);
@@ -34,7 +36,7 @@ std::optional<Attempt> place_quickly(const PlanContext& context, const Workload&
   for (solver::PodSet& pods : locked.gang.pod_sets) {
     if (closing->rule->binds(pods.name)) pods.request.set(topology::domain_lock(), 1);
   }
-  Attempt attempt = context.planner->evaluate(locked, queue, cache.current(), context.rule());
+  Attempt attempt = context.planner->evaluate(locked, queue, books, rule);
   const bool has_nodes =
       pods_in(attempt) == workload.total_pods() &&
       std::none_of(attempt.pod_sets.begin(), attempt.pod_sets.end(),
@@ -42,12 +44,47 @@ std::optional<Attempt> place_quickly(const PlanContext& context, const Workload&
   return has_nodes ? std::optional(std::move(attempt)) : std::nullopt;
 }
 
+/// A gang that fits nowhere needs no filter either.
+Attempt evaluate_confined(const PlanContext& context, const Workload& workload,
+                          const PlanQueue& queue, const Confinement& limits, ClusterUsage& books,
+                          QuotaRule rule) {
+  if (!limits.empty() && books.finds_any_placement(workload.gang)) {
+    Attempt anywhere = context.planner->evaluate(workload, queue, books, rule);
+    if (!anywhere.placed && std::ranges::none_of(anywhere.rejections, is_scattering))
+      return anywhere;
+  }
+  if (std::optional<Attempt> placed = place_quickly(context, workload, queue, limits, books, rule))
+    return *std::move(placed);
+  return context.planner->evaluate(*AsPlanned(workload, limits), queue, books, rule);
+}
+
 Attempt evaluate_confined(const PlanContext& context, const Workload& workload,
                           const PlanQueue& queue, const Confinement& limits) {
-  if (std::optional<Attempt> placed = place_quickly(context, workload, queue, limits))
-    return *std::move(placed);
-  return context.planner->evaluate(*AsPlanned(workload, limits), queue, context.worlds->current(),
-                                   context.rule());
+  return evaluate_confined(context, workload, queue, limits, context.worlds->current(),
+                           context.rule());
+}
+
+/// Returns true if the empty cluster holds the gang, but not within the limits. Most limits close
+/// few domains, so the first placement usually keeps them.
+bool never_fits_within(const PlanContext& context, const Workload& workload, const PlanQueue& queue,
+                       const Confinement& limits) {
+  ClusterUsage& empty = context.worlds->empty();
+  const Attempt anywhere = context.planner->evaluate(workload, queue, empty, QuotaRule::kIgnore);
+  if (!anywhere.placed) return false;
+  const auto keeps_limits = [&](const Held::Pods& part) {
+    return std::ranges::all_of(
+        empty.capacity().cells().nodes(part.cell), [&](topology::NodeId node) {
+          return std::ranges::all_of(limits, [&](const DomainLimit& each) {
+            const auto domain =
+                context.worlds->nodes()[topology::index(node)].labels.find(each.rule->level);
+            return domain && !each.domains.empty() &&
+                   std::ranges::contains(each.domains, *domain) == each.rule->joins();
+          });
+        });
+  };
+  const Held room = empty.room_of(workload, anywhere.pod_sets);
+  if (!room.pods.empty() && std::ranges::all_of(room.pods, keeps_limits)) return false;
+  return !evaluate_confined(context, workload, queue, limits, empty, QuotaRule::kIgnore).placed;
 }
 
 }  // namespace
@@ -85,13 +122,8 @@ void blame_siblings(const PlanContext& context, const Workload& workload, const 
   const Confinement limits = allowed.required();
   if (limits.empty() || refused.reason != Reason::kNone || refused.attempt.refusal() == nullptr)
     return;
-  const auto fits_empty_cluster = [&](const Workload& each) {
-    return context.planner->evaluate(each, queue, context.worlds->empty(), QuotaRule::kIgnore)
-        .placed;
-  };
-  const bool is_kept_out =
-      evaluate_confined(context, workload, queue, {}).placed ||
-      (!fits_empty_cluster(*AsPlanned(workload, limits)) && fits_empty_cluster(workload));
+  const bool is_kept_out = evaluate_confined(context, workload, queue, {}).placed ||
+                           never_fits_within(context, workload, queue, limits);
   if (!is_kept_out) return;
   const auto [reason, text] = allowed.obstacle();
   refused.reason = reason;

@@ -6,17 +6,12 @@
 #include "actors/cache/trial.h"
 #include "actors/planner/evaluation/room_needs.h"
 #include "actors/planner/evaluation/sharing.h"
+#include "actors/preemption/rules.h"
 
 namespace tessera::core {
 namespace {
 
 using Whom = PreemptionPolicy::Whom;
-
-/// `whom` is not kNever.
-std::int64_t highest_victim_priority(const Workload& gang, Whom whom) {
-  if (whom == Whom::kAny) return INT64_MAX;
-  return topology::saturating_sub(gang.priority, whom == Whom::kLowerPriority ? 1 : 0);
-}
 
 /// Returns what the gang takes of one flavor at least. Its pod sets may get different flavors.
 Amounts least_request(const Workload& gang, const PlanQueue& queue) {
@@ -34,41 +29,37 @@ Amounts least_request(const Workload& gang, const PlanQueue& queue) {
   return least;
 }
 
-/// Returns how much of a column the gangs of its own queue hold that the gang may evict.
-std::int64_t own_evictable_quota(const PlanContext& context, const Workload& gang,
-                                 const PlanQueue& queue, QuotaColumn column) {
-  if (queue.preemption.within_queue == Whom::kNever) return 0;
-  const std::int64_t highest = highest_victim_priority(gang, queue.preemption.within_queue);
-  std::int64_t sum = 0;
-  for (const Holder& holder : context.worlds->holders().of(queue.quota.value())) {
-    if (holder.priority > highest) break;
-    for (const Held::Quota& part : holder.held->quota)
-      sum = topology::saturating_add(sum, part.column == column ? part.amount : 0);
-  }
-  return sum;
+/// Returns true if each resource of the gang passes the test in some flavor, while the `claimed`
+/// gangs are gone. The test gets the column, the request, and what the gang may evict of its queue.
+template <class Test>
+bool passes_in_some_flavor(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
+                           const std::set<GangId>& claimed, const Test& test) {
+  ClusterUsage& usage = context.worlds->current();
+  Trial trial(usage, Trial::Scope::kOnlyQuota);
+  for (const GangId each : claimed) trial.release(usage.held().at(each));
+  const QuotaNode node = queue.quota.value();
+  QuotaUse own =
+      evictable_quota(context.worlds->holders(), gang, node, queue.preemption.within_queue);
+  return std::ranges::all_of(least_request(gang, queue), [&](const topology::Amount& asked) {
+    return std::ranges::any_of(group_of(queue, asked.resource)->flavors, [&](FlavorId flavor) {
+      const auto column = usage.ledger().column(
+          node, context.definitions->flavors[index(flavor)].name, asked.resource);
+      return !column || test(*column, asked.value, own[*column]);
+    });
+  });
 }
 
 /// Returns false if the gang would borrow from the whole cohort tree, even without the `claimed`
 /// gangs and those of its own queue that it may evict.
 bool stays_within_quota(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
                         const std::set<GangId>& claimed) {
-  ClusterUsage& usage = context.worlds->current();
-  Trial trial(usage, Trial::Scope::kOnlyQuota);
-  for (const GangId each : claimed) trial.release(usage.held().at(each));
-  const Ledger& ledger = usage.ledger();
+  const Ledger& ledger = context.worlds->current().ledger();
   const QuotaNode node = queue.quota.value();
-  for (const topology::Amount& asked : least_request(gang, queue)) {
-    const auto could_reclaim_in = [&](FlavorId flavor) {
-      const auto column =
-          ledger.column(node, context.definitions->flavors[index(flavor)].name, asked.resource);
-      if (!column || ledger.stays_below_root(node, *column, asked.value)) return true;
-      const std::int64_t freed = own_evictable_quota(context, gang, queue, *column);
-      return ledger.fits_nominal(node, {{*column, asked.value - freed}});
-    };
-    const std::vector<FlavorId>& flavors = group_of(queue, asked.resource)->flavors;
-    if (std::none_of(flavors.begin(), flavors.end(), could_reclaim_in)) return false;
-  }
-  return true;
+  return passes_in_some_flavor(context, gang, queue, claimed,
+                               [&](QuotaColumn column, std::int64_t asked, std::int64_t freed) {
+                                 return ledger.stays_below_root(node, column, asked) ||
+                                        ledger.fits_nominal(node, {{column, asked - freed}});
+                               });
 }
 
 }  // namespace
@@ -97,6 +88,16 @@ bool has_own_candidates(const PlanContext& context, const Workload& gang, const 
   const Whom whom = queue.preemption.within_queue;
   return whom != Whom::kNever && !own.empty() &&
          own.begin()->priority <= highest_victim_priority(gang, whom);
+}
+
+bool own_queue_frees_enough(const PlanContext& context, const Workload& gang,
+                            const PlanQueue& queue, const std::set<GangId>& claimed) {
+  const Ledger& ledger = context.worlds->current().ledger();
+  return passes_in_some_flavor(context, gang, queue, claimed,
+                               [&](QuotaColumn column, std::int64_t asked, std::int64_t freed) {
+                                 return asked - freed <=
+                                        ledger.available(queue.quota.value(), column);
+                               });
 }
 
 bool may_evict_from_cohort(const PlanContext& context, const Workload& gang, const PlanQueue& queue,

@@ -14,6 +14,11 @@ Evictable evictable_by_policy(const Ledger& ledger, const Workload& gang, QuotaN
 /// Returns false if the gang's own queue has no gang that it may evict.
 bool has_own_candidates(const PlanContext& context, const Workload& gang, const PlanQueue& queue);
 
+/// Returns false if the gang would lack quota even without the `claimed` gangs and those of its own
+/// queue that it may evict.
+bool own_queue_frees_enough(const PlanContext& context, const Workload& gang,
+                            const PlanQueue& queue, const std::set<GangId>& claimed);
+
 /// Returns false if no gang of another queue can be a victim, even when the `claimed` gangs are
 /// gone. That is so if the gang would borrow from the whole cohort tree, whomever of its own queue
 /// it evicts, and its policy does not let it evict while it borrows.

@@ -25,14 +25,39 @@ Patience patience_of(const PlanContext& context, const Workload& workload,
   return out;
 }
 
+double lacking_part(const Attempt& attempt) {
+  double least = 1;
+  const auto offer = [&](std::int64_t lacks, std::int64_t needs) {
+    if (lacks > 0 && needs > 0)
+      least = std::min(least, static_cast<double>(lacks) / static_cast<double>(needs));
+  };
+  for (const FlavorRejection& each : attempt.rejections) {
+    if (each.kind == FlavorRejection::Kind::kNoUnusedQuota) offer(each.missing, each.request);
+    if (each.refusal) offer(each.refusal->need - each.refusal->fits, each.refusal->need);
+  }
+  return least;
+}
+
 std::shared_ptr<const Patience> open_patience(const PlanContext& context, const WindowItem& gang,
-                                              Preemption found) {
+                                              Preemption found, double lacking) {
   const bool knows_time = context.now != INT64_MIN && context.options->now != 0;
   if (!knows_time || context.options->profile.max_patience == 0) return nullptr;
   if (context.new_admissions != nullptr) context.new_admissions->withdraw(found);
   Patience patience = patience_of(context, *gang.workload, found);
   if (patience.end(gang.queued_since) <= context.time()) return nullptr;
+  patience.lacked = patience.lacks = lacking;
   return std::make_shared<Patience>(std::move(patience));
+}
+
+std::shared_ptr<const Patience> lasting_patience(const PlanContext& context, const WindowItem& gang,
+                                                 double lacking) {
+  std::shared_ptr<const Patience> known = gang.patience;
+  if (known && std::min(known->lacks, known->lacked) != std::min(lacking, known->lacked)) {
+    const auto revised = std::make_shared<Patience>(*known);
+    revised->lacks = lacking;
+    known = revised;
+  }
+  return known && known->end(gang.queued_since) > context.time() ? known : nullptr;
 }
 
 }  // namespace tessera::core

@@ -8,8 +8,16 @@ namespace tessera::core {
 
 Patience patience_of(const PlanContext& context, const Workload& workload, const Preemption& found);
 
+/// Returns the part of a refused gang that has no room or no quota, above 0 and at most 1.
+double lacking_part(const Attempt& attempt);
+
 /// Returns the patience of the gang if it has not ended yet, and otherwise null.
 std::shared_ptr<const Patience> open_patience(const PlanContext& context, const WindowItem& gang,
-                                              Preemption found);
+                                              Preemption found, double lacking = 1);
+
+/// Returns the patience from the last search of the gang's shape, for the part that it lacks now.
+/// The result is null if that has ended, so that the gang needs a new search.
+std::shared_ptr<const Patience> lasting_patience(const PlanContext& context, const WindowItem& gang,
+                                                 double lacking);
 
 }  // namespace tessera::core

@@ -130,10 +130,12 @@ bool Preemptor::is_worth_searching(const Workload& workload, const PlanQueue& qu
   if (context_.options->skips_searches &&
       !may_evict_from_cohort(context_, workload, queue, claimed()))
     policy.within_cohort = PreemptionPolicy::Whom::kNever;
-  const bool has_nobody = policy.within_queue == PreemptionPolicy::Whom::kNever &&
-                          policy.within_cohort == PreemptionPolicy::Whom::kNever && !displaces() &&
-                          claimed().empty();
-  if (has_nobody) return false;
+  if (policy.within_cohort == PreemptionPolicy::Whom::kNever && !displaces()) {
+    if (policy.within_queue == PreemptionPolicy::Whom::kNever && claimed().empty()) return false;
+    if (context_.options->skips_searches &&
+        !own_queue_frees_enough(context_, workload, queue, claimed()))
+      return false;
+  }
   if (has_room_with(workload, queue, policy)) return true;
   reclaims_in_vain_ =
       reclaims_in_vain_ || (context_.options->profile.victims == config::Victims::kLeastAtRisk &&
@@ -177,9 +179,14 @@ void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
       if (above.insert(each->second).second) open.push_back(each->second);
     }
   }
-  for (const auto& [victim, preemptor] : state.history) {
-    if (preemptor == gang) above.insert(victim);
+  if (victims_of_.empty()) {
+    for (const auto& [victim, preemptor] : state.history)
+      victims_of_.emplace_back(preemptor, victim);
+    std::ranges::sort(victims_of_);
   }
+  for (const auto& [preemptor, victim] :
+       std::ranges::equal_range(victims_of_, gang, {}, &std::pair<GangId, GangId>::first))
+    above.insert(victim);
   std::erase_if(above, [&](GangId each) { return state.evicting.contains(each); });
   spared_.merge(above);
 }

@@ -129,6 +129,7 @@ class Preemptor {
   std::map<GangId, std::shared_ptr<const Admission>> shedding_;  // with the victims of this plan
   std::optional<std::set<GangId>> claimed_;
   std::set<GangId> spared_, gone_;
+  std::vector<std::pair<GangId, GangId>> victims_of_;    // This is the history, by preemptor.
   std::optional<std::vector<topology::CellId>> closed_;  // share_searches() sets it.
   std::set<std::string> withdrawn_;  // Nobody needs to wait for these claimed gangs.
   std::string blocking_budget_;

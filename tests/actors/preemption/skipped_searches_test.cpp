@@ -150,7 +150,8 @@ EngineOptions options_of_seed(std::uint64_t seed) {
                                config::kueue_0_19_profile()};
   EngineOptions options{
       .profile = profiles.at(seed % profiles.size()), .live = true, .solver_threads = 1};
-  if (seed % 7 == 0) options.fair_sharing = {config::FairStrategy{}};
+  if (seed % 3 == 0) options.fair_sharing = {config::FairStrategy{}};
+  if (seed % 6 == 0) options.fair_sharing.push_back(config::FairStrategy::kInitialShare);
   if (seed % 11 == 0) options.profile.victims = config::Victims::kFewest;
   return options;
 }
@@ -195,6 +196,55 @@ TEST(SkippedSearches, ChangeNoDecision) {
   }
   EXPECT_GT(reclaims, 40U);
   EXPECT_LT(solves, plain_solves);
+}
+
+/// Two gangs have filled four hosts for 55 minutes, when an urgent one asks for all of them.
+struct PatientPreemptor : testing::Test {
+  static constexpr std::int64_t kMinute = 60 * config::kNanosPerSecond, kArrival = 56 * kMinute;
+
+  static std::shared_ptr<const Definitions> definitions() {
+    test::ClusterBuilder builder;
+    builder.flavor("f").queue("q", {"f"}, 99).preemption = {PreemptionPolicy::Whom::kLowerPriority};
+    for (const std::string host : {"h0", "h1", "h2", "h3"}) builder.hosts("b/r/" + host + ":4");
+    return std::make_shared<const Definitions>(std::make_shared<Inventory>(builder.build()));
+  }
+
+  PatientPreemptor() {
+    at(kMinute, {submit("large", 3, 0, kMinute)});
+    large = gangs_of(engine.planner().worlds().live()).at(0);
+    at(kMinute, {submit("small", 1, 0, kMinute)});
+    at(kArrival, {submit("urgent", 4, 1, kArrival)});
+  }
+
+  static Input submit(const std::string& name, int pods, std::int64_t priority, std::int64_t now) {
+    auto made = std::make_shared<Workload>(
+        test::ClusterBuilder().workload(name, {test::pods("main", pods, 4)}, "q"));
+    made->priority = priority;
+    made->created = now;
+    return Submit{made};
+  }
+
+  /// Returns how many gangs are being evicted then.
+  std::size_t at(std::int64_t now, std::vector<Input> inputs = {}) {
+    inputs.emplace(inputs.begin(), Advance{now});
+    engine.submit(std::move(inputs));
+    engine.settle();
+    return engine.cycle().look().preemptions.evicting.size();
+  }
+
+  LocalEngine engine{definitions(), {.profile = config::goodput_profile(), .live = true}, {}};
+  GangId large{};
+};
+
+TEST_F(PatientPreemptor, EvictsWhenItsWaitHasCostAsMuchAsTheVictims) {
+  EXPECT_EQ(at(kArrival + 59 * kMinute), 0U);
+  EXPECT_EQ(at(kArrival + 60 * kMinute), 2U);
+}
+
+TEST_F(PatientPreemptor, WaitsLessOnceMostOfItsRoomIsFree) {
+  EXPECT_EQ(at(kArrival + 10 * kMinute, {Finish{large}}), 0U);
+  EXPECT_EQ(at(kArrival + 14 * kMinute), 0U);
+  EXPECT_EQ(at(kArrival + 15 * kMinute), 1U);
 }
 
 }  // namespace

@@ -107,6 +107,32 @@ class Churn {
     }
   }
 
+  /// The class of a filter with lists is derived from that of another filter.
+  void compare_lists() {
+    const solver::FlavorView& view = world_.view();
+    const std::span<const NodeRecord> nodes = view.nodes();
+    const auto& levels = view.tree().topology().levels;
+    topology::NodeSelectorTerm term;
+    for (std::int64_t lists = dice_.between(1, 3); lists > 0; --lists) {
+      const Symbol label = levels[static_cast<std::size_t>(dice_.below(std::ssize(levels)))].label;
+      const NodeRecord& node = nodes[static_cast<std::size_t>(dice_.below(std::ssize(nodes)))];
+      term.expressions.push_back(
+          {label,
+           dice_.percent(70) ? topology::LabelOperator::kNotIn : topology::LabelOperator::kIn,
+           {node.labels.find(label).value_or(Symbol()), topology::AskedText("of no node")}});
+    }
+    topology::NodeFilter filter;
+    filter.required = std::vector{term};
+    const auto unlisted = view.filter_class({}), listed = view.filter_class(filter);
+    for (std::uint32_t leaf = 0;
+         view.tree().topology().host_level() && leaf < view.tree().leaf_count(); ++leaf) {
+      const bool passes =
+          unlisted->verdict[leaf] == 0 &&
+          term.matches(nodes[index(view.tree().nodes(topology::LeafId{leaf}).front())]);
+      ASSERT_EQ(listed->verdict[leaf] == 0, passes) << "leaf " << leaf;
+    }
+  }
+
   /// Answers of a cluster without history.
   void compare_with_new_world() {
     LiveWorld fresh = world_.rebuilt();
@@ -216,6 +242,7 @@ void run(const LiveWorldSpec& spec, std::uint64_t seed, int steps, int new_world
   Churn churn(world, seed + 1);
   for (int step = 1; step <= steps; ++step) {
     churn.step();
+    if (step % 25 == 0) churn.compare_lists();
     if (testing::Test::HasFatalFailure()) FAIL() << "seed " << seed << " step " << step;
     if (step % 100 != 0) continue;
     churn.recount(std::min<std::size_t>(kShapes, spec.index.max_keys));
