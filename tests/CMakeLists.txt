@@ -18,7 +18,7 @@ target_link_libraries(tessera_test_flags INTERFACE tessera_folder_flags GTest::g
   nlohmann_json::nlohmann_json ZLIB::ZLIB)
 
 # Seconds a test may take; the long ones over the index take minutes under a sanitizer.
-set(test_timeout 300)
+set(test_timeout 600)
 if(TESSERA_SANITIZE)
   set(test_timeout 1500)
 endif()

@@ -9,12 +9,15 @@
 #include <cstdint>
 #include <vector>
 
+#include "model/gang_id.h"
+
 namespace tessera::core {
 
 struct Patience {
   struct Victim {
     std::int64_t admitted_at = INT64_MAX;  // INT64_MAX means that it is unknown.
     std::int64_t checkpoint_interval = 0, gpus = 0;
+    GangId gang{};
   };
 
   std::vector<Victim> victims = {};

@@ -200,11 +200,13 @@ Shortfall required_shortfall(const SearchProblem& problem, int level) {
   std::optional<Candidate> front;
   for (std::uint32_t d = range.begin; d < range.end; ++d) {
     const Candidate candidate{DomainId{d}, problem.table->at(DomainId{d})};
+    // A live tree keeps the place of a domain that has lost its nodes.
+    if (candidate.counts.pods == 0 && !problem.tree->exists(candidate.domain)) continue;
     if (least) out.fits = std::max(out.fits, candidate.counts.slices);
     out.only_leader |= candidate.counts.slices >= problem.slices();
     if (!front || before_with_leader(candidate, *front, problem.ordering)) front = candidate;
   }
-  if (!least) out.fits = front->counts.slices;
+  if (!least && front) out.fits = front->counts.slices;
   return out;
 }
 

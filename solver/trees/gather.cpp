@@ -23,7 +23,7 @@ struct Proposal {
   int height = 0;  // above the racks
   std::int64_t room = 0;
   std::uint32_t domain = 0;
-  std::vector<RackRoom> rooms = {};  // The largest come first.
+  std::vector<RackRoom> rooms = {};  // Those with running pods come first, and then the largest.
 
   auto order() const { return std::tie(racks, height, room, domain); }
 };
@@ -51,6 +51,18 @@ void confine_group(const GroupShape& shape, TreeLevel level, std::span<const std
   }
 }
 
+/// Returns the domains of its preferred level in which pods at or below the group run already.
+std::vector<std::uint32_t> racks_in_use(const TreeProblem& problem, std::uint32_t group) {
+  const TreeLevel level = problem.groups[group].preferred;
+  std::vector<std::uint32_t> racks;
+  for (std::uint32_t g = group; g < problem.groups[group].end; ++g) {
+    for (const std::uint32_t host : problem.groups[g].running)
+      racks.push_back(problem.runs_of(level).domain_of(level.level, host));
+  }
+  sort_unique(racks);
+  return racks;
+}
+
 /// Estimates which racks could hold one group. It counts in pods of the group's main class.
 class RackEstimate {
  public:
@@ -61,6 +73,7 @@ class RackEstimate {
         room_(problem_, shapes, group, counts_,
               [&](std::uint32_t leaf) { return pods_in(now.placed[leaf]); }),
         main_(room_.main_class()),
+        in_use_(racks_in_use(problem_, group)),
         steps_(steps) {
     double own = 0;
     for (std::uint32_t leaf = 0; leaf < now.placed.size(); ++leaf) {
@@ -82,13 +95,22 @@ class RackEstimate {
     const topology::DomainRange racks = domains_of(problem_, domain, level_.level);
     for (std::uint32_t rack = racks.begin; rack < racks.end; ++rack) {
       const std::int64_t free = counts_.fits(main_, {level_, rack}) - taken_in(rack);
-      if (free > 0)
-        out.rooms.push_back({std::min(free, room_.of_class(main_, {level_, rack})), rack});
+      if (free > 0 || is_in_use(rack))
+        out.rooms.push_back(
+            {std::min(std::max<std::int64_t>(free, 0), room_.of_class(main_, {level_, rack})),
+             rack});
     }
     steps_.spend(room_.take_steps() + std::ssize(out.rooms) / 2);
-    std::ranges::stable_sort(out.rooms, std::greater(), &RackRoom::pods);
+    std::ranges::stable_sort(out.rooms, std::greater(), [&](const RackRoom& each) {
+      return std::pair(is_in_use(each.rack), each.pods);
+    });
+    if (std::ranges::count_if(out.rooms, [&](const RackRoom& each) {
+          return is_in_use(each.rack);
+        }) < std::ssize(in_use_))
+      return std::nullopt;
     std::int64_t left = need_;
-    while (left > 0 && out.racks < out.rooms.size()) left -= out.rooms[out.racks++].pods;
+    while ((left > 0 || out.racks < in_use_.size()) && out.racks < out.rooms.size())
+      left -= out.rooms[out.racks++].pods;
     return left > 0 || out.racks == 0 ? std::nullopt : std::optional(std::move(out));
   }
 
@@ -99,6 +121,7 @@ class RackEstimate {
     std::int64_t left = need_;
     auto next = proposal.rooms.begin();
     for (; racks.size() + 1 < proposal.racks; left -= next++->pods) racks.push_back(next->rack);
+    fits_last = fits_last && proposal.racks > in_use_.size();
     for (auto each = next; fits_last && each != proposal.rooms.end() && each->pods >= left;
          ++each) {
       if (each->pods > 0 && each->pods < next->pods) next = each;
@@ -108,6 +131,8 @@ class RackEstimate {
   }
 
  private:
+  bool is_in_use(std::uint32_t rack) const { return std::ranges::binary_search(in_use_, rack); }
+
   /// Returns how many pods of the main class one pod of the leaf displaces.
   double weight(std::uint32_t leaf, std::uint32_t rack) {
     const std::int64_t own = counts_.fits(problem_.pods[leaf].pod_class, {level_, rack});
@@ -125,6 +150,7 @@ class RackEstimate {
   DomainCounts counts_;
   GroupRoom room_;
   const std::uint32_t main_;
+  const std::vector<std::uint32_t> in_use_;
   Steps& steps_;
   std::int64_t need_ = 0;
   std::map<std::uint32_t, double> taken_;  // This is what other groups have in each rack.
@@ -140,7 +166,7 @@ class Gatherer {
     int left = kMostGroups;
     for (std::uint32_t g = 0; g < shapes_.size() && left > 0 && !steps_.over(); ++g) {
       const TreeLevel level = now_.kept.groups[g].preferred;
-      if (level.level <= outer_level(now_.kept, g) || has_running_pods(g)) continue;
+      if (level.level <= outer_level(now_.kept, g)) continue;
       const std::vector<std::uint32_t> racks = racks_of(g);
       if (racks.size() < 2) continue;
       --left;
@@ -162,16 +188,10 @@ class Gatherer {
     }
   }
 
-  bool has_running_pods(std::uint32_t group) const {
-    const auto all = now_.kept.groups.begin();
-    return std::any_of(all + group, all + now_.kept.groups[group].end,
-                       [](const TreeGroup& each) { return !each.running.empty(); });
-  }
-
   /// Returns none if some pod is on a host without that level.
   std::vector<std::uint32_t> racks_of(std::uint32_t group) const {
     const TreeLevel level = now_.kept.groups[group].preferred;
-    std::vector<std::uint32_t> racks;
+    std::vector<std::uint32_t> racks = racks_in_use(now_.kept, group);
     for (std::uint32_t leaf = shapes_[group].first_leaf; leaf < shapes_[group].leaf_end; ++leaf) {
       for (const HostPods& on : now_.placed[leaf])
         racks.push_back(now_.kept.runs_of(level).domain_of(level.level, on.host));

@@ -96,6 +96,10 @@ class TreePlacer {
   /// that holds the most of it.
   void leave_room_to_grow() {
     constexpr std::int64_t kMostSteps = 100'000;
+    const bool runs = std::ranges::any_of(
+        problem_.groups, [](const TreeGroup& each) { return !each.running.empty(); });
+    // Running pods have fixed the required domains, so only a growth among racks has a choice.
+    if (runs && (options_.part != TreePart::kElastic || finest_ < 0)) return;
     const std::optional<TreeProblem> whole = as_whole_gang(problem_);
     if (!whole) return;
     TreeOptions options = options_;

@@ -22,7 +22,7 @@ bool may_start_small(const TreeProblem& problem) {
   for (std::uint32_t g = 0; g < problem.groups.size(); ++g) {
     const TreeGroup& each = problem.groups[g];
     const bool counts_pods_of_children = each.end > g + 1 && each.min_pods > 0;
-    if (!each.running.empty() || counts_pods_of_children) return false;
+    if (counts_pods_of_children) return false;
     lacks_child = lacks_child || each.min_children < children_of(problem, g);
   }
   return lacks_child ||

@@ -11,7 +11,7 @@
 namespace tessera::solver {
 
 /// Returns the problem in which the gang needs all pods that its quota pays for. Returns nothing if
-/// pods of it run, or if no group with a level has optional pods.
+/// no group with a level has optional pods.
 std::optional<TreeProblem> as_whole_gang(const TreeProblem& problem);
 
 /// Takes the pods of the minimum from a placement of as_whole_gang(). Both are by leaf.

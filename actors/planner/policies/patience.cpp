@@ -15,8 +15,8 @@ Patience patience_of(const PlanContext& context, const Workload& workload,
                .longest = std::min(profile.max_patience, workload.longest_patience())};
   for (const Victim& each : found.victims) {
     if (each.already || each.shed) continue;
-    out.victims.push_back(
-        {each.held.since, each.held.workload->checkpoint_interval, each.held.gpus()});
+    out.victims.push_back({each.held.since, each.held.workload->checkpoint_interval,
+                           each.held.gpus(), each.held.gang});
   }
   for (std::size_t p = 0; p < found.pod_sets.size(); ++p)
     out.preemptor_gpus +=
@@ -52,12 +52,16 @@ std::shared_ptr<const Patience> open_patience(const PlanContext& context, const 
 std::shared_ptr<const Patience> lasting_patience(const PlanContext& context, const WindowItem& gang,
                                                  double lacking) {
   std::shared_ptr<const Patience> known = gang.patience;
-  if (known && std::min(known->lacks, known->lacked) != std::min(lacking, known->lacked)) {
+  const auto runs = [&](const Patience::Victim& each) {
+    return context.worlds->live().contains(each.gang);
+  };
+  if (!known || !std::ranges::all_of(known->victims, runs)) return nullptr;
+  if (std::min(known->lacks, known->lacked) != std::min(lacking, known->lacked)) {
     const auto revised = std::make_shared<Patience>(*known);
     revised->lacks = lacking;
     known = revised;
   }
-  return known && known->end(gang.queued_since) > context.time() ? known : nullptr;
+  return known->end(gang.queued_since) > context.time() ? known : nullptr;
 }
 
 }  // namespace tessera::core

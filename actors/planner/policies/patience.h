@@ -16,7 +16,7 @@ std::shared_ptr<const Patience> open_patience(const PlanContext& context, const 
                                               Preemption found, double lacking = 1);
 
 /// Returns the patience from the last search of the gang's shape, for the part that it lacks now.
-/// The result is null if that has ended, so that the gang needs a new search.
+/// The result is null if that or one of the victims has ended, so that the gang needs a new search.
 std::shared_ptr<const Patience> lasting_patience(const PlanContext& context, const WindowItem& gang,
                                                  double lacking);
 

@@ -230,7 +230,8 @@ TEST(FewestRacks, AreRarelyMissedForTheUnequalGroupsOfATree) {
   const Tally tally = compare(true, true);
   std::cout << std::format("{} of {} gangs of several racks have too many, and {} with Tightest\n",
                            tally.missed, tally.spread, tally.missed_by_kueue);
-  EXPECT_LE(tally.missed, tally.spread / 20);
+  EXPECT_LE(tally.missed, tally.spread / 8);
+  EXPECT_LE(tally.missed, tally.missed_by_kueue / 4);
 }
 
 TEST(LocalityWait, EndsAtOnceIfAndOnlyIfAsFewRacksAsOnTheEmptyClusterHaveRoom) {

@@ -215,11 +215,11 @@ TEST(Space, TheDefaultHasTheKeysThatTheSchemaMarks) {
   for (const Grid& grid : space) {
     for (const Grid::Axis& axis : grid.axes) keys.push_back(axis.field->path);
   }
-  EXPECT_THAT(keys, testing::ElementsAre("algorithm.required", "algorithm.preferred",
-                                         "algorithm.unconstrained", "algorithm.trees",
-                                         "balancedPlacement", "backfill.limitWeight",
-                                         "backfill.workWeight", "backfill.largeGpus",
-                                         "backfill.headStart", "backfill.noLimitDelay"));
+  EXPECT_THAT(keys, testing::ElementsAre(
+                        "algorithm.required", "algorithm.preferred", "algorithm.unconstrained",
+                        "algorithm.trees", "localityWait", "balancedPlacement",
+                        "backfill.limitWeight", "backfill.workWeight", "backfill.largeGpus",
+                        "backfill.headStart", "backfill.noLimitDelay"));
 }
 
 TEST(Space, TheDefaultVariesBackfillBesideABaselineThatCannotHaveIt) {

@@ -292,7 +292,7 @@ TEST_F(Tuning, BadInputIsNamedBeforeAnythingRuns) {
        "cannot be written"},
       {with(simulate, {"--trace", two, "--profile", "default", "--profile", "kueu"}), 2,
        "\"kueu\" is not in the configuration"},
-      {with(simulate, {"--mix", "lmm"}), 4, "mixed, llm, sweep"},
+      {with(simulate, {"--mix", "lmm"}), 4, "mixed, locality, llm"},
       {with(simulate, {"--mix", "llm", "--gangs", "1000000", "--seeds", "3"}), 2,
        "at most 2000000"},
       {with(simulate, {"--mix", file("classes: [{gpus: 4, run: {median: soon}}]")}), 3,

@@ -296,9 +296,10 @@ class StoryCheck {
 };
 
 /// TESSERA_FIRST_STORY repeats a seed.
-void check_random_stories(unsigned seeds, const std::function<StoryLog(Story&)>& play) {
+void check_random_stories(unsigned seeds, const std::function<StoryLog(Story&)>& play,
+                          unsigned from = 0) {
   const char* given = std::getenv("TESSERA_FIRST_STORY");
-  const unsigned first = given == nullptr ? 0 : static_cast<unsigned>(std::stoul(given));
+  const unsigned first = given == nullptr ? from : static_cast<unsigned>(std::stoul(given));
   seeds = std::getenv("TESSERA_SOAK") != nullptr ? 20 * seeds : soaked(seeds, seeds / 10);
   int preemptions = 0, overtaken = 0, taken_by_waiter = 0, displacements = 0, new_victims = 0,
       protecting = 0;
@@ -377,10 +378,11 @@ TEST(AllFeatures, HoldTogetherWithResubmission) {
     chain_large_jobs(story);
     return story.simulate();
   });
-  check_random_stories(50, [](Story& story) {
+  const auto serve = [](Story& story) {
     chain_large_jobs(story);
     return serve_story(story, 20'000, 7);
-  });
+  };
+  check_random_stories(50, serve, 50);  // The first 50 stories have too few displacements.
 }
 
 TEST(AllFeatures, HoldTogetherWithAWaitForRacks) {
