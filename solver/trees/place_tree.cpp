@@ -88,8 +88,9 @@ class TreePlacer {
   /// What it finds is the answer.
   bool attempt(const TreeProblem& stricter) {
     std::optional<LeafHosts> found = search_stricter(stricter);
-    if (found) placed_ = *std::move(found);
-    return found.has_value();
+    if (!found) return false;
+    placed_ = *std::move(found);
+    return true;
   }
 
   /// If the whole gang fits, the minimum moves there. Otherwise each group has taken the domain

@@ -49,8 +49,18 @@ void Overruns::add_blockers(const PlanContext& context, const Workload& waiting,
   const std::ranges::subrange late(by_end_.begin(), in_time);
   Trial trial(usage_.current());
   for (const auto& [key, held] : late) trial.release(*held);
+  // The room of a gang that is stopping already comes free in any case.
+  std::set<GangId> stopping;
+  if (const PreemptionState* state = context.preemptions) {
+    for (const auto& [gang, preemptor] : state->evicting) {
+      if (state->shedding.contains(gang) || !usage_.live().contains(gang)) continue;
+      stopping.insert(gang);
+      trial.release(usage_.current().held().at(gang));
+    }
+  }
   if (!fits()) return;
   for (const auto& [key, held] : late | std::views::reverse) {
+    if (stopping.contains(key.second)) continue;
     trial.restore(*held);
     if (fits()) continue;
     trial.release(*held);

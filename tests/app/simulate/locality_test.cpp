@@ -23,7 +23,7 @@ std::string racks(const std::vector<int>& sizes) {
     for (int n = 0; n < sizes[r]; ++n) {
       text += std::format(R"(---
 {{apiVersion: v1, kind: Node, metadata: {{name: r{0}n{1}, labels: {{kubernetes.io/hostname: r{0}n{1},
- nvidia.com/gpu.clique: r{0}, example.com/block: b{2}}}}},
+ pool: a, nvidia.com/gpu.clique: r{0}, example.com/block: b{2}}}}},
  status: {{allocatable: {{pods: 110, nvidia.com/gpu: 4}}, conditions: [{{type: Ready, status: "True"}}]}}}}
 )",
                           r, n, r / 2);
@@ -51,7 +51,7 @@ std::string queue(int gpus, const std::string& levels) {
   return std::format(R"(---
 {{apiVersion: kueue.x-k8s.io/v1beta2, kind: Topology, metadata: {{name: t}}, spec: {{levels: [{}{{nodeLabel: kubernetes.io/hostname}}]}}}}
 ---
-{{apiVersion: kueue.x-k8s.io/v1beta2, kind: ResourceFlavor, metadata: {{name: f}}, spec: {{topologyName: t, nodeLabels: {{}}}}}}
+{{apiVersion: kueue.x-k8s.io/v1beta2, kind: ResourceFlavor, metadata: {{name: f}}, spec: {{topologyName: t, nodeLabels: {{pool: a}}}}}}
 ---
 {{apiVersion: kueue.x-k8s.io/v1beta2, kind: LocalQueue, metadata: {{name: q}}, spec: {{clusterQueue: c}}}}
 ---
@@ -204,11 +204,12 @@ TEST_F(Locality, TuneFindsAWaitThatLowersTheRackRatio) {
   const std::string cluster = tessera({"generate", "cluster", "--racks", "16"}).out;
   const Answer answer = tessera(
       {"tune", "-C", scratch.file("cluster.jsonl", cluster), "--mix", "locality", "--gangs", "800",
-       "--load", "0.8", "--space",
-       scratch.file("space.yaml", "profiles: [{localityWait: [0s, 12h]}]"), "--objective",
+       "--load", "0.8", "--out", scratch.path("tuned.yaml"), "--space",
+       scratch.file("space.yaml", "profiles: [{extends: default, localityWait: [0s, 12h]}]"),
+       "--objective",
        scratch.file("objective.yaml",
                     "minimise: {metric: rackRatio}\nsubjectTo: [{metric: rackRatio, max: 1.9}]")});
-  EXPECT_THAT(answer.out, HasSubstr("localityWait: 12h")) << answer.err;
+  EXPECT_THAT(answer.out, HasSubstr("localityWait=12h")) << answer.err;
 }
 
 }  // namespace

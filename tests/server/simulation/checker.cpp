@@ -46,6 +46,11 @@ PodsByLeaf slots_by_leaf(const Json& gang) {
   return slots;
 }
 
+bool only_prefers_rack(const Json& pod) {
+  return !field(pod, {"metadata", "annotations", "kueue.x-k8s.io/podset-preferred-topology"})
+              .is_null();
+}
+
 bool is_spread(const Json& pod) {
   return !field(pod, {"spec", "topologySpreadConstraints"}).is_null();
 }
@@ -247,7 +252,7 @@ void Checker::check_siblings(const Json& pod, const std::string& what, const Rec
     network_.pass(kInOneRack);
   } else if (gang.has_relabeled_node) {
     network_.pass(kRackChanged);
-  } else {
+  } else if (!only_prefers_rack(pod)) {
     report(1, what + " leaves the required rack");
   }
   if (released == 1 && gang.slots < past_.workload(app_of(pod)).least)
