@@ -322,8 +322,7 @@ class SequentialPlan {
     Standing& standing = standing_[window];
     const WindowItem& item = (*windows_)[window].items[at];
     const std::int64_t start = context_->clock();
-    const AsPlanned planned =
-        AsPlanned::without_siblings(*item.workload, *standing.queue, *context_);
+    const auto planned = AsPlanned::without_siblings(*item.workload, *standing.queue, *context_);
     AllowedDomains allowed(*context_, *item.workload, *standing.queue);
     allowed.leave_room_for_siblings(*windows_);
     const Applicant gang{item, *planned, allowed};

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/planner/evaluation/plan_context.h"
+#include "actors/queues/window.h"
 
 namespace tessera::core {
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/planner/evaluation/allowed_domains.h"
+#include "model/cycle_record.h"
 
 namespace tessera::core {
 

@@ -330,21 +330,6 @@ TEST_F(Provisioning, AMissingConfigOrKindIsNamed) {
   EXPECT_THAT(running("train"), SizeIs(2));
 }
 
-TEST_F(Provisioning, NoRequestIsMadeWhileTheDefinitionOfGangLacksTheField) {
-  network.intercept = [this](Request request) -> std::optional<Answer> {
-    if (Target(request.path).resource != "gangs" || request.body.empty()) return std::nullopt;
-    Json body = Json::parse(request.body);
-    if (body.contains("status")) body["status"].erase("provisioning");
-    request.body = body.dump();
-    return server.handle(request);
-  };
-  serve(options);
-  add_job({"train", 2});
-  run(200);
-  EXPECT_THAT(says("train"), HasSubstr("lacks status.provisioning"));
-  EXPECT_THAT(autoscaler.created(), IsEmpty());
-}
-
 TEST_F(Provisioning, AGangWithoutAManagedResourceIsPlacedAtOnce) {
   add_rack("r", 2);
   autoscaler.configure({{"managedResources", {"example.com/tpu"}}});

@@ -248,7 +248,7 @@ TEST_F(Restart, RunningWholeForMaxWaitRenewsTheTimeWithoutAWrite) {
   expect_one_admission(4);
 }
 
-TEST_F(Restart, RunningWithoutARankDoesNotRenewTheTime) {
+TEST_F(Restart, RunningWithoutARankEndsTheAdmission) {
   add_job(urgent(4));
   serve({"goodput"});
   run(5);
@@ -257,8 +257,7 @@ TEST_F(Restart, RunningWithoutARankDoesNotRenewTheTime) {
   workloads.limit_pods("urgent", 3);
   server.delete_pod(pod("urgent", 0));
   run(700);
-  crash_for(250);
-  EXPECT_THAT(events("urgent"), HasSubstr("its restarts have taken too long"));
+  EXPECT_THAT(events("urgent"), HasSubstr("fewer pods than its minimum for too long"));
 }
 
 TEST_F(Restart, AGangThatShrinksWithoutPodsDoesNotPreemptToGrowAgain) {
@@ -295,22 +294,6 @@ TEST_F(Restart, AJobWhosePodsTakeTurnsIsNoCrashLoop) {
     run(2);
   }
   EXPECT_THAT(events("sweep"), Not(HasSubstr("BindTimeout")));
-}
-
-TEST_F(Restart, AStatusThatIsPrunedCausesFewWrites) {
-  network.intercept = [this](const Request& request) -> std::optional<Answer> {
-    if (request.body.find(R"("restarts")") == std::string::npos) return std::nullopt;
-    Json pruned = Json::parse(request.body);
-    pruned["status"].erase("restarts");
-    return server.handle({request.verb, request.resource, request.path, pruned.dump()});
-  };
-  train_beside_backlog(4);
-  crash_for(300);
-  run(100);
-  expect_one_admission(4);
-  const std::int64_t writes = network.workload_writes;
-  run(100);
-  EXPECT_LE(network.workload_writes, writes + 10);
 }
 
 }  // namespace

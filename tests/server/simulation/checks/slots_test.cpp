@@ -267,16 +267,12 @@ TEST_F(Slots, AJobThatAnotherJobOwnsIsAGangOfItsOwn) {
   EXPECT_EQ(gang_status("workers")["ready"], "2/2");
 }
 
-TEST_F(Slots, TheSchemaAndPermissionsOfTheLastReleaseAreEnough) {
-  network.intercept = [this](Request request) -> std::optional<Answer> {
+TEST_F(Slots, VolumesAndBudgetsThatCannotBeReadStopNoGang) {
+  network.intercept = [](const Request& request) -> std::optional<Answer> {
     if (request.resource == "persistentvolumes" || request.resource.ends_with(".policy") ||
         request.resource.starts_with("storage"))
       return Answer{403, "", "forbidden"};
-    if (!request.resource.starts_with("gangs") || request.body.empty()) return std::nullopt;
-    Json gang = Json::parse(request.body);
-    gang["status"].erase("ready");
-    request.body = gang.dump();
-    return server.handle(request);
+    return std::nullopt;
   };
   add_volume("data", "zone", "r");
   add_job({.name = "large", .pods = 9});

@@ -27,8 +27,8 @@ TEST_F(ReaderWarnings, EachMistakeHasOneEventThroughChangesAndAFailover) {
     return AllOf(StartsWith(name + ": "), HasSubstr(key == "priority-class" ? "hihg" : key));
   };
   const std::vector expected = {
-      submit("misplaced", "/metadata/annotations", "podset-required-topology"),
-      submit("misspelled", "/spec/template/metadata/annotations", "podset-require-topology"),
+      submit("misplaced", "/metadata/annotations", "podset-preferred-topology"),
+      submit("misspelled", "/spec/template/metadata/annotations", "podset-prefered-topology"),
       submit("classless", "/metadata/labels", "priority-class"),
       submit("unqueued", "/metadata/annotations", "queue-name")};
   run(5);

@@ -8,8 +8,6 @@ namespace tessera::simulation {
 namespace {
 
 struct Yielding : ClusterFixture {
-  Yielding() { options.settings.evict_below_priority = 0; }
-
   void start_checks() {
     checks.test_idle_nodes();
     serve(options);
@@ -56,8 +54,8 @@ TEST_F(Yielding, APodWhoseSuccessorWouldClaimTheGpusAgainIsNotEvicted) {
   EXPECT_THAT(running("idle"), SizeIs(4));
 }
 
-TEST_F(Yielding, IsOffByDefault) {
-  options = {};
+TEST_F(Yielding, CanBeTurnedOff) {
+  options.settings.evict_below_priority = INT32_MIN;
   start_checks();
   add_job(urgent(1));
   run(60);
