@@ -17,7 +17,7 @@ from statistics import fmean, geometric_mean
 
 from simulations import Json, run
 
-PROFILES = ["kueue-0.19", "default", "general"]
+PROFILES = ["kueue-0.19", "default", "backfill", "goodput", "long-jobs", "general"]
 LONG_JOB_MIXES = {"pretraining", "campaign"}
 JOBS = 3000
 

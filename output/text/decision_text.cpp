@@ -188,8 +188,6 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
       return "it fits only on hosts that are reserved for " + decision.detail;
     case Reason::kPatience:
       return std::string(core::reason_meaning(decision.reason));
-    case Reason::kLocality:
-      return decision.detail;
     case Reason::kInactive:
       return "spec.active is false";
     case Reason::kGated:

@@ -216,8 +216,7 @@ std::string short_placement(const solver::FlavorView& view,
   const topology::DomainTree& tree = view.tree();
   const int level = topology::rack_level(tree.topology());
   const bool hosts = tree.topology().host_level();
-  const std::string unit =
-      hosts ? "host" : level_name(tree.topology(), static_cast<int>(tree.leaf_level()));
+  const std::string unit = hosts ? "host" : level_name(tree.topology(), tree.leaf_level());
   std::string count = counted(static_cast<std::int64_t>(leaves.size()), unit, unit + "s");
   if (!hosts || level < 0) return count;
   std::set<DomainId> groups;
