@@ -372,9 +372,8 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
   session.is_of_files = !dump && !input.reads_kubernetes();
   if (dump) session.continue_from(dump->use);
   session.read_nanoseconds = steady_nanoseconds() - start;
-  for (const Error& error : session.input->errors) {
-    if (input.tells_errors) tell_error(error, messages, exit);
-  }
+  if (input.tells_errors)
+    for (const Error& error : session.input->errors) tell_error(error, messages, exit);
   for (const auto& [reader, read] : session.other_readings) {
     for (const Error& error : read->errors) tell_error(error, messages, exit);
   }

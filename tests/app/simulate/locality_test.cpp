@@ -70,14 +70,14 @@ std::string busy(const std::string& node) {
 
 struct Locality : testing::Test {
   Answer run(std::vector<std::string> command, const std::string& cluster,
-             const std::string& jobs) {
+             const std::string& jobs) const {
     command.append_range(std::vector<std::string>{"-C", scratch.file("cluster.yaml", cluster), "-f",
                                                   scratch.file("jobs.yaml", jobs)});
     return tessera(command);
   }
 
   /// One node of each of two racks is busy for 100 s. A job of one rack's size arrives after 10 s.
-  nlohmann::json simulate(const std::string& wait) {
+  nlohmann::json simulate(const std::string& wait) const {
     const auto line = [](int time, int pods, const nlohmann::json& selector) {
       nlohmann::json job =
           nlohmann::json::parse(R"({"apiVersion": "batch/v1", "kind": "Job", "spec": {"template": {
@@ -98,7 +98,7 @@ struct Locality : testing::Test {
     return nlohmann::json::parse(answer.out);
   }
 
-  std::string config(const std::string& keys) {
+  std::string config(const std::string& keys) const {
     return scratch.file("config.yaml",
                         "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\nprofiles: [{name: "
                         "own, extends: default, " +

@@ -66,7 +66,7 @@ INSTANTIATE_TEST_SUITE_P(Engines, Reserving, testing::Bool());
 
 /// One rack, under the profile `default`, in which gangs above 8 GPUs count as large.
 struct ReservingByDefault : testing::Test, Served {
-  static constexpr std::int64_t kSecond = 1'000'000'000, kWeek = 7 * 86'400 * kSecond;
+  static constexpr std::int64_t kSecond = 1'000'000'000, kWeek = kSecond * 7 * 86'400;
   ReservingByDefault()
       : Served(false, "profiles: [{name: own, backfill: {largeGpus: 8}}]\n", "own") {
     for (const std::string& each : queue_yamls(16)) write(each);
