@@ -125,7 +125,7 @@ class Cohort {
     std::shuffle(gangs.begin(), gangs.end(), random_);
     std::stable_sort(gangs.begin(), gangs.end(),
                      [](const auto& a, const auto& b) { return a.first > b.first; });
-    const auto at_once = static_cast<std::size_t>(1 + setup_.racks / 600);
+    const std::size_t at_once = 1 + static_cast<std::size_t>(setup_.racks) / 600;
     std::string text;
     for (const auto& [pods, queue] : gangs) {
       text += running_.emplace_back(job(pods, queue, setup_.priorities > 2 ? any_priority() : 1));
