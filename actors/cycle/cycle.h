@@ -103,7 +103,7 @@ class Cycle {
   void void_plan();
 
   config::Rounds order_;
-  /// The end of a plan can change the order of two evictions, so only a profile with patience does.
+  /// Window sizes can change who is evicted, so they adapt only under a profile with patience.
   bool adapts_windows_;
   CycleLimits limits_;
   CyclePorts* ports_;
