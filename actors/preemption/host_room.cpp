@@ -4,22 +4,25 @@
 namespace tessera::core {
 
 HostRoom::HostRoom(const RoomUnits& units, const topology::Capacity& capacity)
-    : view_(*units.view), column_of_row_(capacity.resources().size(), kNoColumn) {
-  std::vector<std::uint32_t> rows;
+    : view_(*units.view),
+      free_(capacity.rows(topology::Basis::kFree)),
+      column_of_row_(capacity.resources().size(), kNoColumn),
+      copy_of_leaf_(view_.cells().size()) {
   for (const UnitGroup& group : units.groups) {
     for (const UnitGroup::Units& each : group.units) {
       for (const auto& [row, amount] : each.unit.per_pod) {
         if (column_of_row_[row] != kNoColumn) continue;
-        column_of_row_[row] = width_++;
-        rows.push_back(row);
+        column_of_row_[row] = rows_.size();
+        rows_.push_back(row);
       }
     }
   }
-  const auto& free = capacity.rows(topology::Basis::kFree);
-  free_.reserve(view_.cells().size() * width_);
-  for (const topology::CellId cell : view_.cells()) {
-    for (const std::uint32_t row : rows) free_.push_back(free.get(row, index(cell)));
-  }
+}
+
+void HostRoom::copy(std::uint32_t leaf) {
+  for (const std::uint32_t row : rows_)
+    copies_.push_back(free_.get(row, index(view_.cells()[leaf])));
+  copy_of_leaf_[leaf] = static_cast<std::uint32_t>(copies_.size() / rows_.size());
 }
 
 }  // namespace tessera::core
