@@ -83,7 +83,8 @@ class OfflineScheduler::State {
     return all;
   }
 
-  std::vector<Decision> run(const std::vector<std::size_t>& to_place) {
+  std::vector<Decision> run(const std::vector<std::size_t>& to_place,
+                            const std::set<std::size_t>& sparing) {
     told_.clear();
     outlook_.reset();
     if (holders_) holders_->ending.books.reset();
@@ -96,6 +97,10 @@ class OfflineScheduler::State {
         inputs.emplace_back(Submit{outdated.at(position)});
       } else if (submit_slice(inventory_->workloads[position], inputs)) {
         slices.insert(position);
+      } else if (sparing.contains(position)) {
+        const auto copy = std::make_shared<Workload>(inventory_->workloads[position]);
+        copy->status.spares_others = true;
+        inputs.emplace_back(Submit{copy});
       } else {
         inputs.emplace_back(Submit{{inventory_, &inventory_->workloads[position]}});
       }
@@ -349,8 +354,7 @@ class OfflineScheduler::State {
   }
 
   bool would_start(std::size_t position, const Scenario& scenario) {
-    constexpr std::size_t kMostRehearsed = 10'000;
-    if (backlog_.size() > kMostRehearsed) return false;
+    if (backlog_.size() > most_rehearsed(engine_.planner().context())) return false;
     const auto own = scenario.request ? scenario.request : waiting_of(position).workload;
     std::vector<Submit> others;
     for (const std::size_t each : backlog_) {
@@ -647,8 +651,9 @@ const Accounting& OfflineScheduler::accounting() const { return state_->accounti
 
 std::vector<OfflineScheduler::Replaced> OfflineScheduler::replace() { return state_->replace(); }
 
-std::vector<Decision> OfflineScheduler::run(const std::vector<std::size_t>& to_place) {
-  return state_->run(to_place);
+std::vector<Decision> OfflineScheduler::run(const std::vector<std::size_t>& to_place,
+                                            const std::set<std::size_t>& sparing) {
+  return state_->run(to_place, sparing);
 }
 
 const OfflineScheduler::Evicted& OfflineScheduler::evicted() const { return state_->evicted(); }

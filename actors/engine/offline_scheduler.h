@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -49,7 +50,9 @@ class OfflineScheduler : public ClusterView {
   /// Plans the given waiting workloads (indexes into Inventory::workloads) in queue order until
   /// nothing more can be placed. Each sees the placements before it. Returns a decision for each:
   /// first the placed ones in the order of their placement, then the refused ones in queue order.
-  std::vector<Decision> run(const std::vector<std::size_t>& to_place);
+  /// The workloads in `sparing` search for no victims.
+  std::vector<Decision> run(const std::vector<std::size_t>& to_place,
+                            const std::set<std::size_t>& sparing = {});
   struct Evicted {
     std::vector<Eviction> all;                   // by round, preemptor and victim
     std::optional<std::pair<int, int>> repeats;  // rounds that --evict would repeat for ever

@@ -51,6 +51,16 @@ InventoryChanges changes_of(const Scenario& scenario, const LiveInventory& live)
   return changes;
 }
 
+/// A search for victims costs as much as planning one gang for every 200 that run.
+std::size_t most_rehearsed(const PlanContext& context) {
+  constexpr std::size_t kMostPlanned = 10'000, kRunningForOnePlanned = 200;
+  const bool has_searches = std::ranges::any_of(
+      context.definitions->queues,
+      [](const PlanQueue* each) { return each->preemption.any() || each->is_kai; });
+  return kMostPlanned /
+         (1 + (has_searches ? context.worlds->live().size() / kRunningForOnePlanned : 0));
+}
+
 bool starts_beside(LocalEngine& engine, const Submit& gang, std::span<const Submit> others) {
   const PlanContext& context = engine.planner().context();
   const Entrant own = entrant_of(context, {0, gang.workload.get()});

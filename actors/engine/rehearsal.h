@@ -19,6 +19,9 @@ Inventory with_admissions(Inventory inventory, const PlanContext& context,
 /// Returns the changes that make the scenario true, apart from its request.
 InventoryChanges changes_of(const Scenario& scenario, const LiveInventory& live);
 
+/// Returns the largest backlog that is rehearsed.
+std::size_t most_rehearsed(const PlanContext& context);
+
 /// Returns true if the gang starts beside the others, whichever queue has its turn. The engine is
 /// left as it was.
 bool starts_beside(LocalEngine& engine, const Submit& gang, std::span<const Submit> others);

@@ -77,6 +77,10 @@ bool contradicts(const core::Decision& decision, const core::WorkloadState& gang
              (gang.reason == core::Reason::kPreempting);
 }
 
+bool affects_others(const core::WorkloadState& gang) {
+  return gang.starts_at != INT64_MIN || gang.reason == core::Reason::kPreempting;
+}
+
 bool names_other_workloads(const core::Decision& decision) {
   return decision.preemption || decision.reason == core::Reason::kReserved ||
          decision.reason == core::Reason::kBehindHead;
@@ -135,13 +139,40 @@ struct Survey::Planned {
       in_repair.emplace(gang->workload->key(), gang);
   }
 
-  /// Plans that gang, or all that wait. The last plan stays if it has the answer.
-  void plan(std::optional<std::size_t> alone) {
-    if (has_all) return;
+  /// Plans all waiting gangs. The last plan stays if it has the answer for those asked about.
+  void plan_all(const std::set<std::size_t>& asked = {}) {
+    if (has_answers(asked)) return;
+    sparing.clear();
+    for (const auto& [position, gang] : waiting) {
+      if (engine.profile().rounds != config::Rounds::kKueue && !asked.contains(position) &&
+          !affects_others(*gang))
+        sparing.insert(position);
+    }
+    plan(backlog());
+    has_all = true;
+  }
+
+  void plan_one(std::size_t asked) {
+    if (has_answers({asked})) return;
+    if (!engine.stands_alone(asked)) return plan_all({asked});
+    std::vector<std::size_t> positions{asked};
+    for (const auto& [position, gang] : waiting) {
+      if (position != asked && affects_others(*gang)) positions.push_back(position);
+    }
+    if (!may_reserve()) positions.resize(1);
+    sparing.clear();
+    plan(positions);
+  }
+
+  bool has_answers(const std::set<std::size_t>& asked) const {
+    return has_all &&
+           std::ranges::none_of(asked, [&](std::size_t each) { return sparing.contains(each); });
+  }
+
+  void plan(const std::vector<std::size_t>& positions) {
     is_counted = is_counted && !may_reserve();  // a plan ends the reservations
-    if (!decisions.empty()) engine.follow({});
-    has_all = !alone;
-    decisions = alone ? engine.run({*alone}) : engine.run(backlog());
+    take_plan_back();
+    decisions = engine.run(positions, sparing);
     engine.suppose_waiting(backlog());
   }
 
@@ -159,6 +190,10 @@ struct Survey::Planned {
     const bool never_fits = decision.outcome == core::Outcome::kNever;
     const bool is_unevaluated = gang.reason == core::Reason::kNone && !never_fits;
     if (is_unevaluated || contradicts(decision, gang)) return std::nullopt;
+    const bool needs_search =
+        gang.reason == core::Reason::kPatience || gang.reason == core::Reason::kLocality;
+    if (needs_search && !never_fits && sparing.contains(decision.workload))
+      return Summary{gang.reason, false};
     return Summary{decision.reason, never_fits};
   }
 
@@ -171,7 +206,7 @@ struct Survey::Planned {
 
   /// Null: it was not evaluated.
   const core::Decision* decision_of(std::size_t position) {
-    plan(engine.stands_alone(position) && !may_reserve() ? std::optional(position) : std::nullopt);
+    plan_one(position);
     const auto found =
         std::find_if(decisions.begin(), decisions.end(),
                      [&](const core::Decision& each) { return each.workload == position; });
@@ -198,7 +233,8 @@ struct Survey::Planned {
   /// The keys are names, because a test of a remedy gives admitted gangs new positions.
   std::map<std::string, live::GangPtr> in_repair;
   std::vector<core::Decision> decisions;
-  bool has_all = false;  // `decisions` are those of all waiting gangs
+  std::set<std::size_t> sparing;  // These gangs have searched for no victims in `decisions`.
+  bool has_all = false;           // `decisions` are those of all waiting gangs
   KeptCensus censuses{engine};
   std::vector<output::HostUse> uses;
   bool has_censuses = false, is_counted = false;  // They are up to date; and `uses` too.
@@ -302,7 +338,12 @@ std::optional<nlohmann::ordered_json> Survey::map(const output::MapScope& scope)
 
 Summaries Survey::summarize(const std::set<std::string>& keys) {
   core::OfflineScheduler& engine = planned_->engine;
-  planned_->plan(std::nullopt);
+  std::set<std::size_t> asked;
+  for (const auto& [position, gang] : planned_->waiting) {
+    if (gang->reason != core::Reason::kNone && keys.contains(gang->workload->key()))
+      asked.insert(position);
+  }
+  planned_->plan_all(asked);
   const std::string profile = profile_for_clients(engine.options());
   Summaries out;
   for (const core::Decision& decision : planned_->decisions) {
@@ -320,7 +361,7 @@ Summaries Survey::summarize(const std::set<std::string>& keys) {
 Summaries Survey::reasons() {
   Summaries out;
   if (planned_->waiting.empty()) return out;
-  planned_->plan(std::nullopt);
+  planned_->plan_all();
   for (const core::Decision& decision : planned_->decisions) {
     if (const auto summary = planned_->summary_of(decision))
       out.emplace(planned_->engine.workload(decision.workload).key(), *summary);
@@ -329,7 +370,7 @@ Summaries Survey::reasons() {
 }
 
 QueuePositions Survey::positions() {
-  planned_->plan(std::nullopt);
+  planned_->plan_all();
   const std::vector<std::size_t> waiting = planned_->backlog();
   const std::vector<core::QueuePosition> all = planned_->engine.positions(waiting);
   QueuePositions out;

@@ -9,8 +9,9 @@
 // is added to the counts of its domains. One that moves makes the engine count all hosts again, or
 // start anew if gangs have pods on it. The first broken or cordoned node makes it build a copy of
 // the cluster in which all nodes are healthy.
-// It plans only the gang in question, unless other waiting gangs affect the answer. That is the
-// case in a StrictFIFO queue, with a base gang, and in Kueue's rounds.
+// It plans only the gang in question and those that have a reservation or victims in the live
+// engine. In a StrictFIFO queue, with a base gang, and in Kueue's rounds it plans all that wait.
+// Except in those rounds, the others search for no victims: the live engine has done so in vain.
 #pragma once
 
 #include <array>
