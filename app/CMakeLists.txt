@@ -7,7 +7,7 @@ foreach(mix mixed locality llm sweep pretraining campaign)
 endforeach()
 
 # -Og, since the commands leave the work to the libraries. They are a library, so that tests reach their parts. The program is main.cpp and that library.
-tessera_library(tessera_app OPTIMIZE g FOLDERS console+daemon+client+.+commands LINK tessera_server tessera_simulate CLI11::CLI11)
+tessera_library(tessera_app OPTIMIZE g FOLDERS console+daemon+client+loadtest+.+commands LINK tessera_server tessera_simulate CLI11::CLI11)
 get_target_property(sources tessera_app SOURCES)
 list(FILTER sources EXCLUDE REGEX "/main[.]cpp$")
 set_target_properties(tessera_app PROPERTIES SOURCES "${sources}")

@@ -81,8 +81,8 @@ bool InputFlags::reads_server() const {
   if (reads_kubernetes()) return false;
   const char* named = std::getenv("TESSERA_SERVER");
   return !server.server.empty() || watch ||
-         (cluster.empty() && request.empty() && snapshot.empty() && named != nullptr &&
-          *named != '\0');
+         (cluster.empty() && generated.empty() && request.empty() && snapshot.empty() &&
+          named != nullptr && *named != '\0');
 }
 
 void add_server_flags(CLI::App& command, ServerFlags& flags) {

@@ -45,6 +45,7 @@ struct InputFlags {
   std::string snapshot;                     // the same
   LiveFlags live;                           // the same
   bool watch = false, may_be_live = false;  // the second: the command has --live
+  std::string generated;                    // This text has further objects of the state.
   std::string profile;
   std::string now;
   ingest::TraceOptions trace_options;
@@ -61,7 +62,8 @@ struct InputFlags {
   bool reads_server() const;
   bool reads_kubernetes() const;
   bool has_state() const {
-    return !cluster.empty() || !snapshot.empty() || reads_server() || reads_kubernetes();
+    return !cluster.empty() || !generated.empty() || !snapshot.empty() || reads_server() ||
+           reads_kubernetes();
   }
 };
 

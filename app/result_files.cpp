@@ -118,6 +118,11 @@ std::string ResultFiles::name_of(const Cell& cell) const {
   }
   for (const config::ProfileField& field : config::profile_fields())
     add_to_hash(hash, field.written(*cell.profile));
+  for (const config::GangRule& rule : cell.profile->gang_rules) {
+    add_to_hash(hash, rule.queue + "\n" + rule.kind);
+    for (const config::ProfileField& field : config::profile_fields())
+      add_to_hash(hash, field.written(*rule.profile));
+  }
   return server::hash_text(hash) + ".result";
 }
 

@@ -23,6 +23,16 @@ Result<std::vector<ingest::TraceRow>> draw_samples(const Mix& mix,
                                                    TracePlan plan, std::size_t count,
                                                    Messages& messages) {
   constexpr std::int64_t kCentury = 3'155'760'000'000'000'000;
+  if (plan.gangs == 0) {
+    const std::int64_t enough = enough_gangs(mix, cluster, plan.load);
+    plan.gangs = std::min(enough, ingest::kMostRows / static_cast<std::int64_t>(count));
+    if (plan.gangs < enough) {
+      messages.warning("the cluster needs " + with_commas(enough) +
+                       " gangs to fill, but each sample can have only " + with_commas(plan.gangs));
+    } else if (enough > kUsualGangs) {
+      messages.note(with_commas(enough) + " gangs are drawn to fill the cluster (see --gangs)");
+    }
+  }
   std::vector<ingest::TraceRow> rows;
   for (std::size_t sample = 0; sample < count; ++sample, ++plan.seed) {
     const std::int64_t begin = rows.empty() ? 0 : rows.back().arrival;
@@ -139,15 +149,8 @@ void require_few_resubmissions(const std::vector<ingest::TraceEntry>& trace, std
 
 }  // namespace
 
-void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) {
-  constexpr double kMostSamples = 10'000;
+CLI::Option* add_gang_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) {
   add_trace_flag(command, input);
-  CLI::Option* windows =
-      command
-          .add_option(
-              "--windows", flags.count,
-              "Cut the trace into this many samples (default: " + std::to_string(flags.count) + ")")
-          ->check(between(1, kMostSamples));
   CLI::Option* mix = command
                          .add_option("--mix", flags.mix,
                                      "Generate the jobs from a mix instead of reading a trace: "
@@ -158,17 +161,30 @@ void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) 
                          ->excludes("--gpu-factor")
                          ->excludes("--columns")
                          ->type_name("NAME|FILE");
-  command.add_option("--seeds", flags.count, "Generate this many traces as samples")
-      ->check(between(1, kMostSamples))
-      ->needs(mix)
-      ->excludes(windows);
   command
       .add_option("--gangs", flags.gangs,
-                  "The number of gangs in each generated trace (default: 10000)")
+                  "The number of gangs in each generated trace (default: 10000, or as many as fill "
+                  "the cluster)")
       ->check(between(1, ingest::kMostRows))
       ->needs(mix);
   command.add_option("--seed", flags.seed, "Decides what is drawn (default: 1)")
       ->check(between(0, UINT32_MAX));
+  return mix;
+}
+
+void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) {
+  constexpr double kMostSamples = 10'000;
+  CLI::Option* mix = add_gang_flags(command, input, flags);
+  CLI::Option* windows =
+      command
+          .add_option(
+              "--windows", flags.count,
+              "Cut the trace into this many samples (default: " + std::to_string(flags.count) + ")")
+          ->check(between(1, kMostSamples));
+  command.add_option("--seeds", flags.count, "Generate this many traces as samples")
+      ->check(between(1, kMostSamples))
+      ->needs(mix)
+      ->excludes(windows);
   command
       .add_option("--jobs", flags.jobs,
                   "The number of simulations that run at once (default: the number of cores)")

@@ -15,14 +15,16 @@ namespace tessera::app {
 
 struct SampleFlags {
   std::string mix;
-  std::int64_t gangs = 10'000;  // of each trace that is drawn
+  std::int64_t gangs = 0;  // of each trace that is drawn; 0: enough_gangs()
   std::size_t count = 1;
   std::uint64_t seed = 1;
   int jobs = 0;  // simulations at once; 0: as many as cores
   std::string repair = "Standalone";
 };
 
-/// --trace with its options, --mix, and the other flags above. `flags.count` is the default.
+/// Adds --trace with its options, --mix, --gangs and --seed. Returns the option --mix.
+CLI::Option* add_gang_flags(CLI::App& command, InputFlags& input, SampleFlags& flags);
+/// Adds these and the other flags above. `flags.count` is the default.
 void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags);
 
 /// open_session() for simulations. Throws if the cluster or the trace is missing, or if the trace

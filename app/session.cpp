@@ -67,30 +67,16 @@ void tell_rules_for_cluster_queues(const config::Settings& settings, const core:
   }
 }
 
-/// The profile of the run: that of --profile; else that of the rules, if they agree for all
-/// workloads; else default.
+/// Returns the profile of --profile, or else that of the rules.
 config::Profile choose_profile(const config::Settings& settings, const std::string& named,
                                const ingest::Loaded& input, Messages& messages) {
-  std::string chosen = named;
-  if (chosen.empty()) {
+  if (!named.empty()) return named_profile(settings, named);
+  if (settings.named_profile.empty()) {
     if (const std::string note = config::unselected_profiles_note(settings); !note.empty())
       messages.note(note);
     tell_rules_for_cluster_queues(settings, input.inventory, messages);
-    std::set<std::string> by_rules;
-    const std::vector<std::size_t>& list =
-        input.to_place.empty() && input.trace.empty() ? input.waiting_state : input.to_place;
-    for (const core::Workload* workload : decided(input, list)) {
-      by_rules.emplace(
-          config::profile_by_rules(settings.profile_rules, workload->queue, workload->origin.kind));
-    }
-    if (by_rules.size() > 1) {
-      messages.warning(
-          "profileRules choose several profiles for this request: default is used "
-          "for all, since one run has one profile (--profile names another)");
-    }
-    chosen = by_rules.size() == 1 ? *by_rules.begin() : "default";
   }
-  return named_profile(settings, chosen);
+  return settings.profile_with_rules();
 }
 
 /// Settings for each further way in which these profiles read an input.
@@ -360,6 +346,8 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
     if (dump)
       loader.read_text(dump->objects, input.snapshot.empty() ? "server" : input.snapshot,
                        ingest::Role::kState);
+    if (!input.generated.empty())
+      loader.read_text(input.generated, "the generated cluster", ingest::Role::kState);
     if (input.reads_kubernetes())
       session.unknown_queues = read_live(input.live, loader, progress, messages);
     read_paths(input, loader);
@@ -380,7 +368,7 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
   // A server answers in spite of the objects that it cannot read, and so does a copy of it.
   if (session.input->lacks_state && input.needs_whole_state && input.tells_errors && !dump)
     end_without_answer("the state of the cluster", messages, exit);
-  session.profile = choose_profile(session.settings, profile, *session.input, messages);
+  session.profile = choose_profile(session.settings, input.profile, *session.input, messages);
   messages.detail(std::to_string(session.input->objects) + " objects, " +
                   std::to_string(session.input->bytes) + " bytes; profile " + session.profile.name +
                   "; configuration " +

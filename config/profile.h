@@ -7,7 +7,9 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
+#include <vector>
 
 #include "topology/placement_choices.h"
 
@@ -34,6 +36,14 @@ enum class FairStrategy { kFinalShare, kInitialShare };
 enum KaiAction : std::uint8_t { kAllocate = 1, kReclaim = 2, kPreempt = 4, kConsolidate = 8 };
 
 inline constexpr std::int64_t kNanosPerHour = 3'600'000'000'000;
+
+struct Profile;
+
+/// The gangs of the matching queues and kinds are placed by another profile.
+struct GangRule {
+  std::string queue, kind;  // as in ProfileRule
+  std::shared_ptr<const Profile> profile;
+};
 
 struct Profile {
   std::string name = "default";
@@ -114,6 +124,12 @@ struct Profile {
   std::int64_t index_max_keys = 32;
   /// A key ends when no cycle has used it for so many cycles.
   std::int64_t index_max_age_cycles = 10'000;
+  /// Settings::profile_with_rules() sets these. Their profiles differ from this one only in the
+  /// keys that concern one gang.
+  std::vector<GangRule> gang_rules = {};
+
+  /// Returns the profile of the first rule that matches, or else this one.
+  const Profile& of(std::string_view queue, std::string_view kind) const;
 
   /// This is replacement.maxWait for the waits that must end even if that is 0.
   std::int64_t bounded_max_wait() const {

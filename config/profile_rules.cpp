@@ -30,15 +30,39 @@ bool glob_matches(std::string_view pattern, std::string_view text) {
   return p == pattern.size();
 }
 
-std::string_view profile_by_rules(const std::vector<ProfileRule>& rules, std::string_view queue,
-                                  std::string_view kind) {
-  for (const ProfileRule& rule : rules) {
-    if ((rule.queue.empty() || glob_matches(rule.queue, queue)) &&
-        (rule.kind.empty() || glob_matches(rule.kind, kind))) {
-      return rule.profile;
-    }
+namespace {
+
+bool matches(const auto& rule, std::string_view queue, std::string_view kind) {
+  return (rule.queue.empty() || glob_matches(rule.queue, queue)) &&
+         (rule.kind.empty() || glob_matches(rule.kind, kind));
+}
+
+}  // namespace
+
+bool ProfileRule::matches_all() const { return matches(*this, "", ""); }
+
+const Profile& Profile::of(std::string_view queue, std::string_view kind) const {
+  for (const GangRule& rule : gang_rules) {
+    if (matches(rule, queue, kind)) return *rule.profile;
   }
-  return "default";
+  return *this;
+}
+
+std::span<const ProfileRule> partial_rules(const Settings& settings) {
+  const std::vector<ProfileRule>& all = settings.profile_rules;
+  return {all.begin(), std::ranges::find_if(all, &ProfileRule::matches_all)};
+}
+
+std::string disagreement(const Profile& own, const Profile& of_others) {
+  std::vector<std::string> keys;
+  for (const ProfileField* field : differences(own, of_others)) {
+    if (!field->concerns_one_gang) keys.push_back(field->path);
+  }
+  if (keys.empty()) return {};
+  return "a queue or a kind cannot have its own " + joined_with_and(keys) + ", in which profile " +
+         own.name + " differs from " + of_others.name +
+         ", the profile of all other workloads. Use a profile that extends " + of_others.name +
+         ", or end the rules with {profile: NAME}";
 }
 
 std::string unselected_profiles_note(const Settings& settings) {
@@ -53,17 +77,25 @@ std::string unselected_profiles_note(const Settings& settings) {
   };
   const std::vector<ProfileRule>& rules = settings.profile_rules;
   if (own.empty() || std::any_of(rules.begin(), rules.end(), selects_one)) return {};
-  return "the profile " + std::string(profile_by_rules(rules, "", "")) +
-         " decides, because nothing selects " +
+  return "the profile " + settings.profile_for().name + " decides, because nothing selects " +
          (own.size() == 1 ? own[0] : "any of " + joined(own)) + ": use profileRules or --profile";
 }
 
-const Profile& Settings::profile_for(std::string_view queue, std::string_view kind) const {
+const Profile& Settings::profile_for() const {
   static const Profile kDefault;
-  const Profile* found =
-      find_profile(named_profile.empty() ? profile_by_rules(profile_rules, queue, kind)
-                                         : std::string_view(named_profile));
+  const std::size_t last = partial_rules(*this).size();
+  const bool is_by_rule = named_profile.empty() && last < profile_rules.size();
+  const Profile* found = find_profile(is_by_rule ? profile_rules[last].profile : named_profile);
   return found != nullptr ? *found : kDefault;
+}
+
+Profile Settings::profile_with_rules() const {
+  Profile out = profile_for();
+  for (const ProfileRule& rule : partial_rules(*this)) {
+    if (const Profile* own = find_profile(rule.profile))
+      out.gang_rules.push_back({rule.queue, rule.kind, std::make_shared<Profile>(*own)});
+  }
+  return out;
 }
 
 }  // namespace tessera::config

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which profile the rules of the configuration file choose.
 //
-// Called by commands that decide before the engine is made. Pure. Looks at queue and kind only.
+// The functions are pure, and look only at the queue and the kind of a workload.
 #pragma once
 
+#include <span>
+#include <string>
 #include <string_view>
-#include <vector>
 
 #include "config/settings.h"
 
@@ -14,9 +15,11 @@ namespace tessera::config {
 /// True if `text` matches `pattern`, in which `*` stands for any run of characters.
 bool glob_matches(std::string_view pattern, std::string_view text);
 
-/// The profile named by the first rule that matches; "default" if none does.
-std::string_view profile_by_rules(const std::vector<ProfileRule>& rules, std::string_view queue,
-                                  std::string_view kind);
+/// Returns the rules before the first one that matches every workload.
+std::span<const ProfileRule> partial_rules(const Settings& settings);
+
+/// Says why a rule cannot give `own` to only some workloads, or returns an empty text.
+std::string disagreement(const Profile& own, const Profile& of_others);
 
 /// Says that no rule selects any profile of the file, or returns an empty text.
 std::string unselected_profiles_note(const Settings& settings);

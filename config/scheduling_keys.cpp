@@ -341,8 +341,10 @@ Key profile_rules_key() {
   return with(
       &Key::style,
       maps("profileRules", &Settings::profile_rules,
-           "The first rule of this list that matches a workload names its profile. A server has "
-           "one profile, so it ignores rules with a queue or a kind.",
+           "The first rule of this list that matches a workload names its profile. The profile of "
+           "a rule with a queue or a kind may differ from that of the other workloads only in "
+           "algorithm, localityWait, balancedPlacement, preferredAffinity and search.treeSteps. "
+           "With --profile, the rules are not used.",
            {if_set(text("queue", &ProfileRule::queue,
                         "The name of a LocalQueue or a KAI Queue, which may contain *.")),
             if_set(text("kind", &ProfileRule::kind, "The kind, which may contain *.")),

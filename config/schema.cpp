@@ -258,6 +258,11 @@ const std::vector<ProfileField>& profile_fields() {
     for (ProfileField& each : preemption_fields()) all.push_back(std::move(each));
     for (ProfileField& each : backfill_fields()) all.push_back(std::move(each));
     for (ProfileField& each : engine_fields()) all.push_back(std::move(each));
+    for (ProfileField& each : all) {
+      each.concerns_one_gang = each.path.starts_with("algorithm.") || each.path == "localityWait" ||
+                               each.path == "balancedPlacement" ||
+                               each.path == "preferredAffinity" || each.path == "search.treeSteps";
+    }
     return all;
   }();
   return kFields;

@@ -23,6 +23,7 @@ struct ProfileField {
   std::string about = {};  // for `config explain`
   /// The values that the default space of `tune` tries. Empty: the field is not tuned.
   std::vector<std::int64_t> tried = {};
+  bool concerns_one_gang = false;  // profileRules may give a queue or a kind its own value.
 
   /// The value as users write it.
   std::string written(const Profile& profile) const;

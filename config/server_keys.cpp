@@ -112,6 +112,9 @@ Key store_key() {
               "A finished Workload is deleted after this time."),
        scalar("maxFinished", &Server::max_finished, count(),
               "Beyond this number, the oldest finished Workloads are deleted at once."),
+       scalar("retainFinishedJobs", &Server::retain_finished_jobs, duration(0),
+              "A standalone server deletes a finished job after this time. With 0s, a job stays "
+              "until its ttlSecondsAfterFinished ends, or the objects take 80% of maxTotalBytes."),
        scalar("onDiskFull", &Server::on_disk_full, one_of({"ReadOnly", "Exit"}),
               "If the journal cannot be written, the server either serves reads and tries again, "
               "or exits with 1.")});

@@ -48,6 +48,7 @@ struct ServerSettings {
   std::int64_t retain_journal = 720 * (3600 * kNanosPerSecond);
   std::int64_t max_journal_bytes = 16'384 * kMebibyte;
   std::int64_t retain_finished = 3600 * kNanosPerSecond, max_finished = 100'000;
+  std::int64_t retain_finished_jobs = 0;
 
   std::string effects_url;
   std::int64_t effects_timeout = 10 * kNanosPerSecond;

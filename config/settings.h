@@ -24,6 +24,8 @@ namespace tessera::config {
 /// First match wins; an empty pattern matches everything. Patterns are globs with `*`.
 struct ProfileRule {
   std::string queue, kind, profile;
+
+  bool matches_all() const;
 };
 
 enum class UnknownLocalQueue { kRefuse };
@@ -47,8 +49,10 @@ struct Settings {
 
   const Profile* find_profile(std::string_view name) const;  // knows the alias "kueue"
 
-  /// The profile by which such a workload is read: the named one, else that of the rules.
-  const Profile& profile_for(std::string_view queue = {}, std::string_view kind = {}) const;
+  /// Returns the named profile, or else that of the first rule that matches every workload.
+  const Profile& profile_for() const;
+  /// The same, with the rules for single queues and kinds that come before that rule.
+  Profile profile_with_rules() const;
   /// `kinds`, with what the profile says about reading.
   KindSettings kind_rules() const {
     KindSettings rules = kinds;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "config/profile_rules.h"
 #include "topology/parent_forest.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
@@ -72,7 +73,7 @@ void SettingsReader::object(const reader::Object& object) {
   for (Value rule = root["profileRules"].first(); rule; rule = rule.next()) {
     const std::string field = numbered("profileRules", position++) + ".profile";
     if (const Value name = rule["profile"]; !name.text().empty())
-      rule_positions_[std::string(name.text())] = where(name, field);
+      rule_positions_.try_emplace(std::string(name.text()), where(name, field));
   }
 }
 
@@ -178,9 +179,22 @@ LoadedSettings SettingsReader::finish() && {
       error({ErrorCode::kInvalidInput,
              "no profile \"" + name + "\"" + speller.did_you_mean(name, names), where});
   }
+  check_partial_rules();
   follow_scheduler_name();
   loaded_.errors = take_errors();
   return std::move(loaded_);
+}
+
+void SettingsReader::check_partial_rules() {
+  const Settings& settings = loaded_.settings;
+  if (error_count() > 0) return;  // The profile of the other workloads may be missing.
+  for (const ProfileRule& rule : partial_rules(settings)) {
+    const auto where = rule_positions_.extract(rule.profile);
+    if (!where) continue;
+    const std::string why =
+        disagreement(*settings.find_profile(rule.profile), settings.profile_for());
+    if (!why.empty()) error({ErrorCode::kInvalidInput, why, where.mapped()});
+  }
 }
 
 void SettingsReader::follow_scheduler_name() {

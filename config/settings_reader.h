@@ -36,6 +36,7 @@ class SettingsReader : public ValueReader {
   };
 
   void read_profile(const Given& given);
+  void check_partial_rules();
   void follow_scheduler_name();
   void resolve_profiles(const std::vector<std::string>& names);
 

@@ -81,6 +81,7 @@ struct BudgetUse {
 /// not placed.
 struct WorkloadStatus {
   bool finished = false;
+  bool failed = false;  // It has finished, and its job says that it has failed.
   bool quota_reserved = false;
   bool evicted = false;
   bool pods_ready = false;  // all pods of the admission are ready

@@ -83,7 +83,7 @@ if(NOT TESSERA_SANITIZE)
   target_compile_options(tessera_planted PRIVATE -O1)
   target_compile_options(planted_tests PRIVATE -O0)
 endif()
-tessera_tests(app FOLDERS app+app/console+app/client app/simulate+app/trees app/daemon LINK tessera_engine_test_support tessera_app)
+tessera_tests(app FOLDERS app+app/console+app/loadtest app/simulate+app/trees app/daemon LINK tessera_engine_test_support tessera_app)
 # `tessera serve` with failpoints, on a disk that can lose its power.
 folder_sources(crash_sources support/crash)
 add_executable(crash_server ${crash_sources})

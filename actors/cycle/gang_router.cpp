@@ -9,6 +9,7 @@
 #include "actors/planner/evaluation/locality.h"
 #include "actors/planner/evaluation/sharing.h"
 #include "actors/queues/admission_checks.h"
+#include "actors/queues/gang_profile.h"
 #include "model/held_at_start.h"
 
 namespace tessera::core {
@@ -343,6 +344,9 @@ Waiting GangRouter::waiting_of(GangId id, const Gang& gang) const {
       !gang.live() && (id == kNoGang ? gang.workload->status.in_repair : gang.in_repair);
   const bool is_new = !gang.live() && !waiting.in_repair && gang.eviction_began == INT64_MIN;
   if (is_new) waiting.insists_until = insists_until(*gang.workload, options_.profile, time());
+  if (const config::Profile& own = profile_of(*gang.workload, options_.profile);
+      &own != &options_.profile)
+    waiting.profile = own.name;
   const bool is_favored = waiting.in_repair && dues_.favors_repair(*gang.workload);
   waiting.recovers =
       is_favored ||

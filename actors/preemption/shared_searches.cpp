@@ -6,7 +6,8 @@ namespace tessera::core {
 /// A queue's own borrowing limit cannot bind it within its nominal quota, and the limits of the
 /// cohorts above it are the same for its siblings.
 SharedSearches::Key::Key(const Demand& demand, const Ledger& ledger, PreemptionPolicy::Whom policy,
-                         std::vector<topology::CellId> closed_cells, bool has_held_nodes)
+                         std::vector<topology::CellId> closed_cells, bool has_held_nodes,
+                         std::string gang_profile)
     : cohort(ledger.parent(demand.queue).value()),
       whom(policy),
       priority(policy != PreemptionPolicy::Whom::kAny || has_held_nodes ? demand.workload->priority
@@ -15,6 +16,7 @@ SharedSearches::Key::Key(const Demand& demand, const Ledger& ledger, PreemptionP
                   ? demand.workload->created
                   : 0),
       shape(demand.shape),
+      profile(std::move(gang_profile)),
       contested(demand.contested),
       closed(std::move(closed_cells)) {
   for (const auto& [column, amount] : demand.use)

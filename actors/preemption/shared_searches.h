@@ -20,12 +20,12 @@ class SharedSearches {
     /// The demand has a shape, and fits the nominal quota of a queue in a cohort. With
     /// `has_held_nodes`, open slots hold free nodes that only higher priorities may take.
     Key(const Demand& demand, const Ledger& ledger, PreemptionPolicy::Whom policy,
-        std::vector<topology::CellId> closed_cells, bool has_held_nodes);
+        std::vector<topology::CellId> closed_cells, bool has_held_nodes, std::string gang_profile);
 
     QuotaNode cohort;
     PreemptionPolicy::Whom whom;
     std::int64_t priority, created;
-    std::string shape;
+    std::string shape, profile;
     std::vector<QuotaColumn> contested;
     std::vector<std::int64_t> unlent;  // For each column, the free quota that the queue keeps.
     std::vector<topology::CellId> closed;

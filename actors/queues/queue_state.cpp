@@ -127,7 +127,8 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now, const std::str
   if (!strict()) row.due = waiting.due;
   row.sticky = waiting.is_holder && !strict();
   if (waiting.lane > 0) ++lanes_[waiting.lane];
-  const auto [shape, first] = shapes_.try_emplace(shape_text(waiting).insert(0, mark));
+  const auto [shape, first] =
+      shapes_.try_emplace(shape_text(waiting).insert(0, mark).append(waiting.profile));
   if (first) {
     shape->second.id = next_shape_++;
     shape->second.text = &shape->first;

@@ -61,6 +61,7 @@ struct Waiting {
   std::int64_t reserves_from = INT64_MAX;
   /// Until this time, it accepts only the fewest preferred domains. Its queue then resets this.
   std::int64_t insists_until = INT64_MIN;
+  std::string profile = {};  // It is set only if a rule gives the gang a profile of its own.
 
   QueueOrder order() const {
     return QueueOrder::of(evicted_at.value_or(workload->created), *workload, grows, due, recovers);

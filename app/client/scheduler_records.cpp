@@ -213,8 +213,7 @@ std::string ClusterGangs::why_absent() const {
          "that are suspended in a queue that it manages.";
 }
 
-std::optional<output::WaitRecord> record_of_server(const ServerFlags& flags,
-                                                   const core::Workload& workload) {
+ServerRecord record_of_server(const ServerFlags& flags, const core::Workload& workload) {
   Remote server(flags);
   api::Json told;
   try {
@@ -223,21 +222,22 @@ std::optional<output::WaitRecord> record_of_server(const ServerFlags& flags,
   } catch (const CommandError& error) {
     if (error.exit() != Exit::kNotFound) throw;
   }
+  ServerRecord out{.open_effect = api::text_at(told, "openEffect.message")};
   for (const auto outcome :
        {core::Outcome::kWaits, core::Outcome::kNever, core::Outcome::kInvalid}) {
     if (api::text_at(told, "result") == core::outcome_name(outcome))
-      return output::WaitRecord{workload.key(),
-                                workload.origin.display(),
-                                outcome,
-                                "waiting",
-                                api::text_at(told, "reason"),
-                                api::text_at(told, "message"),
-                                api::text_at(told, "profile"),
-                                api::text_at(told, "clusterQueue"),
-                                api::text_at(told, "podSet"),
-                                output::predecessor_of(api::at(told, "predecessor"))};
+      out.wait = output::WaitRecord{workload.key(),
+                                    workload.origin.display(),
+                                    outcome,
+                                    "waiting",
+                                    api::text_at(told, "reason"),
+                                    api::text_at(told, "message"),
+                                    api::text_at(told, "profile"),
+                                    api::text_at(told, "clusterQueue"),
+                                    api::text_at(told, "podSet"),
+                                    output::predecessor_of(api::at(told, "predecessor"))};
   }
-  return std::nullopt;
+  return out;
 }
 
 }  // namespace tessera::app

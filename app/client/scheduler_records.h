@@ -48,8 +48,10 @@ class ClusterGangs {
   bool may_read_cluster_ = true;
 };
 
-/// Returns nothing if the workload does not wait on that server.
-std::optional<output::WaitRecord> record_of_server(const ServerFlags& flags,
-                                                   const core::Workload& workload);
+struct ServerRecord {
+  std::optional<output::WaitRecord> wait = {};  // It is absent if the workload does not wait there.
+  std::string open_effect = {};                 // This sentence is empty if there is none.
+};
+ServerRecord record_of_server(const ServerFlags& flags, const core::Workload& workload);
 
 }  // namespace tessera::app

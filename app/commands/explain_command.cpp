@@ -111,9 +111,9 @@ class Inquiry {
     const auto workload = find_explained(inventory(), name_, namespace_name_);
     const bool asks_server = workload && flags_.input.reads_server() && !supposes_a_change() &&
                              flags_.input.cluster.empty() && flags_.run.config.empty();
-    const auto record =
+    const auto [record, open_effect] =
         asks_server ? record_of_server(flags_.input.server, inventory().workloads[*workload])
-                    : std::nullopt;
+                    : ServerRecord();
     if (record) {
       core::WorkloadStatus& status = session_.input->inventory.workloads[*workload].status;
       status.predecessor = record->predecessor;
@@ -123,9 +123,13 @@ class Inquiry {
     describe_input(list);
     if (!workload) return refuse(workload.error());
     const std::optional<Decision> decision = decide(*workload, list);
-    if (record && !(decision && record->agrees_with(*decision)))
-      return recorded_text(*record, engine_->competition(*workload));
-    return computed_text(*workload, decision, {});
+    std::string text = record && !(decision && record->agrees_with(*decision))
+                           ? recorded_text(*record, engine_->competition(*workload))
+                           : computed_text(*workload, decision, {});
+    if (open_effect.empty()) return text;
+    if (flags_.output.format != "json") return text + printable(open_effect) + "\n";
+    messages_.warning(open_effect);
+    return text;
   }
 
   std::string ask_cluster() {

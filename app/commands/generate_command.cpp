@@ -89,6 +89,7 @@ int print_trace(const GenerateTraceFlags& flags) {
   const ingest::RowCluster cluster(session.input->inventory);
   TracePlan plan = flags.plan;
   plan.load = flags.options.load.value_or(plan.load);
+  if (plan.gangs == 0 && flags.from.empty()) plan.gangs = enough_gangs(mix, cluster, plan.load);
   plan.limits = flags.limits == "none"    ? Limits::kNone
                 : flags.limits == "exact" ? Limits::kExact
                                           : Limits::kLoose;
@@ -186,7 +187,9 @@ void add_generate_trace(CLI::App& parent, Run& run) {
                          ->excludes("--columns")
                          ->type_name("NAME|FILE");
   command
-      ->add_option("--gangs", flags->plan.gangs, "The number of gangs to generate (default: 10000)")
+      ->add_option(
+          "--gangs", flags->plan.gangs,
+          "The number of gangs to generate (default: 10000, or as many as fill the cluster)")
       ->check(between(1, 1e9))
       ->needs(mix);
   command

@@ -14,6 +14,7 @@
 #include "app/samples.h"
 #include "app/simulate/tune/race_report.h"
 #include "app/simulate/tune/space.h"
+#include "app/simulate/tune/trace_length.h"
 #include "app/trials.h"
 #include "server/http/clocks.h"
 #include "topology/nodes/integer.h"
@@ -30,7 +31,7 @@ struct TuneFlags {
   OutputFlags output;
   SampleFlags samples{.mix = "", .count = 12};
   std::size_t held_back = 6, runs = 24;
-  std::string baseline = "kueue", space, objective, time, out = "tuned.yaml";
+  std::string baseline, space, objective, time, out = "tuned.yaml";
   std::string results, shard, report_file;
 };
 
@@ -131,7 +132,11 @@ Session open_tuning(const TuneFlags& flags, RacePlan& plan, Messages& messages, 
   input.profile = flags.baseline;
   return open_samples(
       flags.run, input, flags.samples, messages, exit, [&](const config::Settings& settings) {
-        plan.baseline = named_profile(settings, flags.baseline);
+        plan.baseline = flags.baseline.empty() ? settings.profile_with_rules()
+                                               : named_profile(settings, flags.baseline);
+        if (const config::Profile kueue = config::kueue_0_19_profile();
+            flags.baseline.empty() && plan.baseline.name != kueue.name)
+          plan.peer = kueue;
         const Space space = flags.space.empty()
                                 ? default_space(settings, plan.baseline)
                                 : read_space(flags.space, settings, plan.baseline, errors);
@@ -140,7 +145,9 @@ Session open_tuning(const TuneFlags& flags, RacePlan& plan, Messages& messages, 
           messages.warning(flags.space + ": " + each);
         plan.candidates = draw_candidates(
             space, settings, flags.time.empty() ? flags.runs : kMostCandidates, flags.samples.seed);
-        return plan.candidates;
+        std::vector<config::Profile> all = plan.candidates;
+        if (plan.peer) all.push_back(*plan.peer);
+        return all;
       });
 }
 
@@ -196,6 +203,10 @@ int tune(const TuneFlags& flags) {
     ports.affords = [&](std::size_t more) { return runner->ends_before(more, deadline); };
   const RaceResult result = race(plan, ports);
   runner.reset();
+  record.gangs = std::ssize(session.input->trace);
+  if (!result.recommended() && !result.interrupted)
+    record.gangs_needed =
+        gangs_needed(session.input->trace, session.input->inventory, plan, result);
   tell_unmeasured(result, messages);
   tell_unprotected(session, result.recommended() ? *result.held_back->profile : plan.baseline,
                    messages);
@@ -212,7 +223,7 @@ void add_tune(CLI::App& app, Run& run) {
   const auto [command, flags] = add_command(
       app, run, "tune", "Search for a better profile by simulation",
       "  tessera tune -C cluster.jsonl --mix mixed\n"
-      "  tessera tune -C dump/ --trace jan.csv --baseline default --time 10m --report tune.html\n"
+      "  tessera tune -C dump/ --trace jan.csv --baseline general --time 10m --report tune.html\n"
       "  tessera tune -C dump/ --trace jan.csv --results results/ --shard auto/16\n"
       "Exit: 0 whether or not a profile is recommended\n",
       tune);
@@ -225,7 +236,8 @@ void add_tune(CLI::App& app, Run& run) {
       ->add_option("--hold-back", flags->held_back,
                    "The number of samples that are kept for the verdict (default: 6)")
       ->check(between(0, 10'000));
-  command->add_option("--baseline", flags->baseline, "The profile to beat (default: kueue)");
+  command->add_option("--baseline", flags->baseline,
+                      "The profile to beat (default: the one that the configuration selects)");
   add_file(
       "--space", flags->space,
       "The profiles to try (default: all configured ones, and the keys that change placement)");

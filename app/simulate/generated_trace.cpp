@@ -140,6 +140,19 @@ std::string failure_line(const ingest::NodeFailure& failure) {
          (failure.drained ? R"(,"drained":true)" : "") + "}}\n";
 }
 
+std::int64_t enough_gangs(const Mix& mix, const ingest::RowCluster& cluster, double load) {
+  const Result<Mix> fitted = fit_mix(mix, cluster);
+  if (!fitted) return kUsualGangs;
+  ingest::LoadMeter meter(cluster);
+  auto next = gang_source(*fitted, 1);
+  for (std::int64_t i = 0; i < kUsualGangs; ++i) {
+    const ingest::TraceRow row = next();
+    meter.add(row.arrival, row.run, cluster.gang_of(row).gpus());
+  }
+  constexpr std::int64_t kRound = 1000;
+  return std::max(kUsualGangs, (meter.gangs_to_fill(load) + kRound - 1) / kRound * kRound);
+}
+
 // The gangs are drawn twice: first to measure their load, and then to hand them over.
 Result<std::string> generate_trace(const Mix& mix, const ingest::RowCluster& cluster,
                                    const TracePlan& plan,

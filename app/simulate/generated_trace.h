@@ -18,7 +18,7 @@ namespace tessera::app {
 enum class Limits : std::uint8_t { kNone, kExact, kLoose };
 
 struct TracePlan {
-  std::int64_t gangs = 10'000;
+  std::int64_t gangs = 0;
   double load = 0.85;
   Limits limits = Limits::kLoose;
   std::uint64_t seed = 1;
@@ -52,6 +52,11 @@ double expected_failures(std::size_t nodes, const Mix& mix, std::int64_t until);
 
 /// Returns a line of a trace, with its end.
 std::string failure_line(const ingest::NodeFailure& failure);
+
+inline constexpr std::int64_t kUsualGangs = 10'000;
+/// Returns the size of a trace for which the user names none: kUsualGangs, or more if those do not
+/// fill the cluster. It is the same for all seeds.
+std::int64_t enough_gangs(const Mix& mix, const ingest::RowCluster& cluster, double load);
 
 /// Hands over the rows by arrival, or fails before the first. The result is a note, or empty.
 Result<std::string> generate_trace(const Mix& mix, const ingest::RowCluster& cluster,

@@ -158,6 +158,7 @@ struct JobProgress {
   bool running = false, finished = false;
   bool active = false;  // it has pods, which may all be pending
   bool suspended = false;
+  bool failed = false;  // It has finished without success.
 };
 
 /// Where a value of a tree came from, for `group --explain`.

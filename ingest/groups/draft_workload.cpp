@@ -262,6 +262,7 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang,
   workload.base_gang = gang.base_gang;
   workload.keeps_surplus = gang.keeps_surplus;
   workload.status.finished = gang.progress.finished;
+  workload.status.failed = gang.progress.failed;
   set_queue_and_class(gang, workload);
   if (workload.queue.empty() && !settings.kai_cluster() && takes_default_queue(context, gang))
     workload.queue = kDefaultName;

@@ -68,7 +68,9 @@ JobProgress progress_of(const OwnerForest& owners, OwnerForest::Node node) {
     const JobProgress own = job->kind->progress(job->root()["status"]);
     all.running = all.running || (own.running && !own.finished);
     all.active = all.active || (own.active && !own.finished);
-    if (each == node) all.finished = own.finished;
+    if (each != node) continue;
+    all.finished = own.finished;
+    all.failed = own.failed;
   }
   if (const JobObject* job = owners.job(node); job != nullptr && job->kind != nullptr)
     all.suspended = job->kind->is_suspended(job->root());

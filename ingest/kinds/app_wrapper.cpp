@@ -158,7 +158,9 @@ void read_app_wrapper(Reading& in) {
 
 JobProgress app_wrapper_progress(reader::Value status) {
   const std::string_view phase = status["phase"].text();
-  return {phase == "Running", phase == "Succeeded" || phase == "Failed"};
+  return {.running = phase == "Running",
+          .finished = phase == "Succeeded" || phase == "Failed",
+          .failed = phase == "Failed"};
 }
 
 /// Components cannot change, so the controller merges podSetInfos into their templates. It lists

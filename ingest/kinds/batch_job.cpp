@@ -115,7 +115,8 @@ void read_cron_job(Reading& in) {
 
 JobProgress job_progress(reader::Value status) {
   return {.finished = condition_is_true(status, "Complete") || condition_is_true(status, "Failed"),
-          .active = status["active"].integer() > 0};
+          .active = status["active"].integer() > 0,
+          .failed = condition_is_true(status, "Failed")};
 }
 
 std::string_view job_of_labels(const ObjectHeader& below) {

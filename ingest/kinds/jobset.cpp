@@ -153,6 +153,8 @@ JobProgress jobset_progress(reader::Value status) {
   progress.finished = condition_is_true(status, "Completed") ||
                       condition_is_true(status, "Failed") ||
                       !status["terminalState"].text().empty();
+  progress.failed =
+      condition_is_true(status, "Failed") || status["terminalState"].text() == "Failed";
   for (reader::Value v = status["replicatedJobsStatus"].first(); v; v = v.next()) {
     progress.active = progress.active || v["active"].integer() > 0;
   }

@@ -152,8 +152,10 @@ void read_kubeflow_job(Reading& in) {
 }
 
 JobProgress kubeflow_progress(reader::Value status) {
-  return {condition_is_true(status, "Running"),
-          condition_is_true(status, "Succeeded") || condition_is_true(status, "Failed")};
+  const bool failed = condition_is_true(status, "Failed");
+  return {.running = condition_is_true(status, "Running"),
+          .finished = failed || condition_is_true(status, "Succeeded"),
+          .failed = failed};
 }
 
 /// A Job stands between an MPIJob and its launcher.

@@ -230,9 +230,11 @@ void read_ray_service(Reading& in) {
 
 JobProgress ray_progress(reader::Value status) {
   const std::string_view job = status["jobDeploymentStatus"].text();
-  return {job == "Running" || status["state"].text() == "ready" ||
-              status["serviceStatus"].text() == "Running",
-          job == "Complete" || job == "Failed" || job == "ValidationFailed"};
+  const bool failed = job == "Failed" || job == "ValidationFailed";
+  return {.running = job == "Running" || status["state"].text() == "ready" ||
+                     status["serviceStatus"].text() == "Running",
+          .finished = failed || job == "Complete",
+          .failed = failed};
 }
 
 /// KubeRay names the cluster of a job or service "<name>-<five letters>".

@@ -197,7 +197,9 @@ void read_spark_application(Reading& in) {
 
 JobProgress spark_progress(reader::Value status) {
   const std::string_view state = status["applicationState"]["state"].text();
-  return {state == "RUNNING", state == "COMPLETED" || state == "FAILED"};
+  return {.running = state == "RUNNING",
+          .finished = state == "COMPLETED" || state == "FAILED",
+          .failed = state == "FAILED"};
 }
 
 ResumeStep gate_spark(nlohmann::json& application, const Gating& how) {

@@ -171,8 +171,9 @@ void register_train_job(WorkloadKinds& kinds) {
        .read = read_train_job,
        .progress =
            [](reader::Value status) {
-             return JobProgress{false, condition_is_true(status, "Complete") ||
-                                           condition_is_true(status, "Failed")};
+             const bool failed = condition_is_true(status, "Failed");
+             return JobProgress{.finished = failed || condition_is_true(status, "Complete"),
+                                .failed = failed};
            },
        .named_by =
            [](const ObjectHeader& below) { return below.label("jobset.sigs.k8s.io/jobset-name"); },

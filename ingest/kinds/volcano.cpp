@@ -177,8 +177,9 @@ void read_volcano_pod_group(Reading& in) {
 
 JobProgress volcano_progress(reader::Value status) {
   const std::string_view phase = status["state"]["phase"].text();
-  return {phase == "Running",
-          phase == "Completed" || phase == "Failed" || phase == "Terminated" || phase == "Aborted"};
+  const bool failed = phase == "Failed" || phase == "Terminated" || phase == "Aborted";
+  return {
+      .running = phase == "Running", .finished = failed || phase == "Completed", .failed = failed};
 }
 
 std::string_view volcano_group_of(const ObjectHeader& below) {

@@ -270,7 +270,7 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
                        [&](std::uint32_t number) { return test(needs_of(number)); });
   };
   if (!has_needs(context, workload)) return limit_locks(workload);
-  const config::Profile& profile = settings.profile_for(workload.queue, workload.origin.kind);
+  const config::Profile& profile = settings.profile_for();
   if (!profile.pod_constraints) return;
   const bool draws_others = any([](const PodNeeds& needs) { return needs.other_affinity; });
   const bool repels_others = any([](const PodNeeds& needs) { return needs.other_anti_affinity; });
@@ -342,7 +342,7 @@ void note_shared_claims(const ReadContext& context, std::vector<core::Workload>&
 void add_needs(const ReadContext& context, const config::Settings& settings,
                const core::Workload& workload, const PodNeeds& needs, const std::string& pod,
                std::int64_t pods, core::PodShape& shape) {
-  if (!settings.profile_for(workload.queue, workload.origin.kind).pod_constraints) {
+  if (!settings.profile_for().pod_constraints) {
     shape.quota = quota_request(shape.request, settings.resources);
     return;
   }

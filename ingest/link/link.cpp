@@ -218,6 +218,7 @@ void Linker::join(Linked& into, const GangDraft& gang) {
   if (!into.workload.gang.is_tree() && !is_flat(*gang.shape))
     add_not_honoured(into.workload, "the groups of " + gang.origin.display() +
                                         ", since its Workload object has none");
+  if (same && gang.progress.failed) into.workload.status.failed = true;
   if (!same || !gang.progress.finished || into.workload.status.finished) return;
   into.workload.status.finished = true;
   if (into.workload.status.admission) {

@@ -25,6 +25,8 @@ void LoadMeter::add(std::int64_t arrival, std::int64_t run, std::int64_t gpus) {
   endless_ = endless_ || run == INT64_MAX;
   const double asked = static_cast<double>(run) * static_cast<double>(gpus);
   asked_ += asked;
+  asked_by_run_ += asked * static_cast<double>(run);
+  ++gangs_;
   if (gpus > cluster_.rack_trays * cluster_.tray_gpus) in_slices_ += asked;
 }
 
@@ -41,6 +43,18 @@ Result<Stretch> LoadMeter::stretch_to(double load) const {
   if (static_cast<double>(first_) + span > kCentury)
     return refuse("the trace would last more than 100 years on this cluster");
   return Stretch{first_, span / static_cast<double>(last_ - first_)};
+}
+
+/// The gangs arrive for three times the run time of the average GPU in use. The mean use of a
+/// cluster that starts empty is then within a sixth of the load.
+std::int64_t LoadMeter::gangs_to_fill(std::optional<double> load) const {
+  constexpr double kRunTimes = 3, kMost = 1e12;
+  if (endless_ || asked_ == 0 || last_ <= first_) return 0;
+  const auto usable = static_cast<double>(cluster_.usable_gpus);
+  const double in_use =
+      std::min(usable, load ? *load * usable : asked_ / static_cast<double>(last_ - first_));
+  const double span = kRunTimes * asked_by_run_ / asked_;
+  return std::llround(std::min(kMost, span * in_use * static_cast<double>(gangs_) / asked_));
 }
 
 std::string LoadMeter::slice_note(double load) const {

@@ -64,6 +64,9 @@ class LoadMeter {
   void add(std::int64_t arrival, std::int64_t run, std::int64_t gpus);
   /// kUsage if no stretch gives that load.
   Result<Stretch> stretch_to(double load) const;
+  /// Returns how many such gangs a trace needs to show the cluster at that load, and not mainly how
+  /// it fills. Without a load, it takes that of the arrivals.
+  std::int64_t gangs_to_fill(std::optional<double> load) const;
   /// A note if slices cannot fill the racks as far as that load needs. Otherwise empty.
   std::string slice_note(double load) const;
 
@@ -71,6 +74,8 @@ class LoadMeter {
   const RowCluster& cluster_;
   std::int64_t first_ = INT64_MAX, last_ = 0;
   double asked_ = 0, in_slices_ = 0;  // GPU nanoseconds
+  double asked_by_run_ = 0;           // Each part of `asked_` is multiplied by its run time.
+  std::int64_t gangs_ = 0;
   bool endless_ = false;
 };
 

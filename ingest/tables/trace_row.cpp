@@ -50,18 +50,6 @@ std::string rack_label_of(const topology::TopologySpec& spec) {
   return above == 0 ? "" : spec.levels[above - 1].label.str();
 }
 
-/// The values of the levels down to the rack. Nothing if the node lacks one.
-std::optional<std::string> rack_of(const topology::NodeRecord& node, const RowCluster& cluster) {
-  std::string path;
-  for (std::size_t i = 0; !cluster.rack_label.empty(); ++i) {
-    const auto value = cluster.topology.value(node, i);
-    if (!value) return std::nullopt;
-    path.append(value->view()).append("/");
-    if (cluster.topology.levels[i].label.view() == cluster.rack_label) break;
-  }
-  return path;
-}
-
 std::string as_json(const std::string& text) {
   return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
@@ -133,7 +121,7 @@ RowCluster::RowCluster(const core::Inventory& inventory)
   for (const topology::NodeRecord& node : inventory.nodes) {
     const std::int64_t gpus =
         std::min(node.allocatable.get(topology::gpu_resource()), kMostGpusOfRow);
-    const std::optional<std::string> path = rack_of(node, *this);
+    const std::optional<std::string> path = rack_of(node);
     if (gpus <= 0 || !path) continue;
     Rack& rack = by_path[*path];
     ++rack.built;
@@ -151,6 +139,7 @@ RowCluster::RowCluster(const core::Inventory& inventory)
     racks.push_back(std::count_if(rack.usable.begin(), rack.usable.end(),
                                   [&](std::int64_t gpus) { return gpus >= tray_gpus; }));
   }
+  std::ranges::sort(racks, std::greater());
   rack_trays = commonest(rack_sizes, rack_trays);
   for (const auto& [key, count] : taints) {
     if (2 * count > trays) tolerated.push_back(key);
@@ -181,14 +170,27 @@ RowGang RowCluster::gang_of(const TraceRow& row) const {
   return {divided_up(trays, slice) * slice, tray_gpus, slice};
 }
 
-bool RowCluster::holds(const RowGang& gang) const {
-  std::int64_t pods = 0;
+std::int64_t RowCluster::fewest_racks(const RowGang& gang) const {
+  const std::int64_t slice = gang.prefers_rack ? 1 : gang.slice == 0 ? gang.pods : gang.slice;
+  std::int64_t pods = 0, used = 0;
   for (const std::int64_t trays : racks) {
     const std::int64_t room = trays * (tray_gpus / gang.gpus_per_pod);
-    const std::int64_t slice = gang.prefers_rack ? 1 : gang.slice;
-    pods = slice == 0 ? std::max(pods, room) : pods + room - room % slice;
+    pods += room - room % slice;
+    ++used;
+    if (pods >= gang.pods) return used;
   }
-  return pods >= gang.pods;
+  return 0;
+}
+
+std::optional<std::string> RowCluster::rack_of(const topology::NodeRecord& node) const {
+  std::string path;
+  for (std::size_t i = 0; !rack_label.empty(); ++i) {
+    const auto value = topology.value(node, i);
+    if (!value) return std::nullopt;
+    path.append(value->view()).append("/");
+    if (topology.levels[i].label.view() == rack_label) break;
+  }
+  return path;
 }
 
 std::string RowCluster::form_of(const TraceRow& row, std::int64_t number) const {

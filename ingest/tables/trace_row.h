@@ -49,7 +49,11 @@ struct RowCluster {
 
   RowGang gang_of(const TraceRow& row) const;
   /// True if the gang fits the empty cluster.
-  bool holds(const RowGang& gang) const;
+  bool holds(const RowGang& gang) const { return fewest_racks(gang) > 0; }
+  /// Returns how few racks of the empty cluster hold the gang, or 0 if none do.
+  std::int64_t fewest_racks(const RowGang& gang) const;
+  /// Returns the values of the levels down to the rack, or nothing if the node lacks one.
+  std::optional<std::string> rack_of(const topology::NodeRecord& node) const;
   /// Returns why the row's queue cannot be used, or an empty text.
   std::string queue_fault(const TraceRow& row) const;
   /// Returns a warning if several namespaces have a LocalQueue of that name, or an empty text.
@@ -66,7 +70,8 @@ struct RowCluster {
 
   std::int64_t tray_gpus = 4, rack_trays = 18;  // the most common sizes
   std::int64_t usable_gpus = 0;
-  std::vector<std::int64_t> racks;  // for each rack, its trays with at least `tray_gpus`
+  /// For each rack, this has its trays with at least `tray_gpus`. The largest rack comes first.
+  std::vector<std::int64_t> racks;
   topology::TopologySpec topology;  // that of most flavors; no levels: there is none
   std::string rack_label;           // empty: the cluster has no racks
   std::string resource = "nvidia.com/gpu";

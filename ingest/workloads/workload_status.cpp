@@ -87,6 +87,8 @@ void StatusReader::read_conditions() {
   check_conditions();
   workload_.status.quota_reserved = condition_is_true(status_, "QuotaReserved");
   workload_.status.finished = condition_is_true(status_, "Finished");
+  workload_.status.failed =
+      workload_.status.finished && find_condition(status_, "Finished")["reason"].text() == "Failed";
   workload_.status.evicted = condition_is_true(status_, "Evicted");
   workload_.status.pods_ready = condition_is_true(status_, "PodsReady");
   workload_.status.replaces_pods = condition_is_true(status_, "WaitingForReplacementPods");

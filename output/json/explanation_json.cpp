@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "actors/queues/gang_profile.h"
 #include "ingest/fields/timestamp.h"
 #include "model/preemption.h"
 #include "output/json/assignment_json.h"
@@ -184,7 +185,7 @@ Json explanation_head(const ClusterView& cluster, const Decision& decision) {
            {"origin", workload.origin.display()},
            {"result", core::outcome_name(decision.outcome)},
            {"reason", core::reason_name(decision.reason)},
-           {"profile", cluster.profile().name}};
+           {"profile", core::profile_of(workload, cluster.profile()).name}};
   if (!decision.cluster_queue.empty()) out["clusterQueue"] = decision.cluster_queue;
   return out;
 }

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "actors/explain/tree_evidence.h"
+#include "actors/queues/gang_profile.h"
 #include "ingest/annotations/group_annotations.h"
 #include "ingest/fields/timestamp.h"
 #include "ingest/objects/not_honoured.h"
@@ -298,14 +299,16 @@ std::string head_text(const ClusterView& cluster, const Decision& decision,
     out += labelled("reason", reason + (bounded         ? " (the search was bounded)"
                                         : evidence.tree ? " (the search was exhaustive)"
                                                         : ""));
-  if (decision.cluster_queue.empty()) return out + labelled("profile", cluster.profile().name);
+  const std::string& profile =
+      core::profile_of(cluster.workload(decision.workload), cluster.profile()).name;
+  if (decision.cluster_queue.empty()) return out + labelled("profile", profile);
   // Tables show the queue that the workload names, so that name comes first here too.
   const std::string& named = cluster.workload(decision.workload).queue;
   const bool is_local = !named.empty() && named != decision.cluster_queue;
   return out +
          labelled("queue", (is_local ? named + " (ClusterQueue " + decision.cluster_queue + ", "
                                      : decision.cluster_queue + " (") +
-                               "profile " + cluster.profile().name + ")");
+                               "profile " + profile + ")");
 }
 
 }  // namespace

@@ -58,7 +58,8 @@ std::string unbound_text(const core::Inventory& inventory, const core::Workload&
 std::string state_text(const core::Inventory& inventory, std::size_t workload, bool fold) {
   const core::Workload& asked = inventory.workloads[workload];
   std::string out;
-  if (asked.status.finished) return "is finished";
+  if (asked.status.finished)
+    return asked.status.failed ? "is finished: its job has failed" : "is finished";
   if (asked.status.admission && asked.status.evicted) {
     out = "is being evicted, and keeps its nodes until its pods are gone";
   } else if (asked.status.admission) {

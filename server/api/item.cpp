@@ -33,6 +33,10 @@ std::vector<Json> conditions_of(const WorkloadState& gang) {
     out["message"] = message;
     out["lastTransitionTime"] = ingest::timestamp_text(since);
   };
+  if (gang.finished() && gang.workload->status.failed) {
+    add("Finished", true, "Failed", "The job has failed", gang.since);
+    return list;
+  }
   if (gang.finished()) {
     add("Finished", true, gang.replaced ? "WorkloadSliceReplaced" : "JobFinished",
         gang.replaced ? "Another workload slice has taken its pods over" : "The job has finished",

@@ -61,6 +61,22 @@ std::string node_status(const Item&, const Json& node) {
          (at(node, "spec.unschedulable") == true ? ",SchedulingDisabled" : "");
 }
 
+/// Returns null unless the status of such an object says when it has finished.
+const ingest::WorkloadKind* batch_kind(const live::ApiKind& kind) {
+  const ingest::WorkloadKind* found = ingest::find_workload_kind(kind.group, kind.kind);
+  const bool ends = found != nullptr && found->progress != nullptr &&
+                    (kind.kind.ends_with("Job") || found->control.is_batch);
+  return ends ? found : nullptr;
+}
+
+std::string outcome_cell(const Item& item, const Json&) {
+  ingest::JobProgress progress;
+  (void)live::for_each_value(item.object->text(), [&](const reader::Object& job) {
+    progress = batch_kind(item.kind())->progress(job.root["status"]);
+  });
+  return progress.failed ? "Failed" : progress.finished ? "Complete" : "";
+}
+
 /// Between Name and Age.
 std::vector<Column> columns_of(const live::ApiKind& kind) {
   using Of = const Item&;
@@ -99,6 +115,7 @@ std::vector<Column> columns_of(const live::ApiKind& kind) {
     return {{"Topology", [](Of, In o) { return text_at(o, "spec.topologyName"); }}};
   if (kind.kind.ends_with("PriorityClass"))
     return {{"Value", [](Of, In o) { return text_at(o, "value"); }}};
+  if (batch_kind(kind) != nullptr) return {{"Outcome", outcome_cell}};
   return {};
 }
 
@@ -113,6 +130,7 @@ std::string state_of(const core::WorkloadState& gang) {
 }
 
 std::string reason_of(const core::WorkloadState& gang) {
+  if (gang.finished()) return gang.workload->status.failed ? "Failed" : "";
   if (gang.evicting) return eviction_name(gang.eviction.value_or(core::EvictionReason::kRequested));
   if (gang.admission && gang.reason != core::Reason::kNone) return waiting_reason(gang);
   if (gang.admission && !gang.may_start()) return "AdmissionCheck";

@@ -26,9 +26,10 @@ namespace {
 void apply_edits(const core::GangEdits& edits, core::Workload& workload) {
   workload.active = edits.active;
   workload.priority = edits.priority.value_or(workload.priority);
-  const bool finished = workload.status.finished;
+  const bool finished = workload.status.finished, failed = workload.status.failed;
   workload.status = edits.status;
   workload.status.finished = workload.status.finished || finished;
+  workload.status.failed = workload.status.failed || failed;
   if (workload.elastic) workload.status.reclaimable.clear();  // as in a Workload that is read
   for (core::ReclaimablePods& pods : workload.status.reclaimable) {
     for (solver::PodSet& pod_set : workload.gang.pod_sets) {

@@ -42,22 +42,18 @@ class ConfigCheck {
     settings_ = now.server;
   }
 
-  void choose_profile(const config::Settings& all, std::string name) {
-    if (name.empty()) {
-      name = config::profile_by_rules(all.profile_rules, "", "");
-      if (std::string note = config::unselected_profiles_note(all); !note.empty())
-        out_.warnings.push_back(std::move(note));
-      for (const config::ProfileRule& rule : all.profile_rules) {
-        if (rule.profile != name)
-          out_.warnings.push_back("profileRules name profile " + rule.profile +
-                                  ", but a server has one profile: " + name);
-      }
-    }
+  void choose_profile(const config::Settings& all, const std::string& named) {
+    const std::string name = named.empty() ? all.profile_for().name : named;
+    if (std::string note = config::unselected_profiles_note(all); named.empty() && !note.empty())
+      out_.warnings.push_back(std::move(note));
+    if (!named.empty() && !config::partial_rules(all).empty())
+      out_.warnings.emplace_back("profileRules are not used, because --profile is set");
     std::vector<std::string> known;
     for (const config::Profile& each : all.profiles) known.push_back(each.name);
     if (all.find_profile(name) == nullptr)
       report("", "there is no profile \"" + name + "\"" + did_you_mean(name, known));
     out_.setup = Setup::of(all, name);
+    if (!named.empty()) out_.setup.drop_partial_rules();
   }
 
   void read_secrets() {

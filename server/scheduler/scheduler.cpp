@@ -7,7 +7,6 @@
 #include <memory>
 #include <utility>
 
-#include "ingest/fields/object_header.h"
 #include "ingest/reader/load_settings.h"
 #include "model/codec/record_text.h"
 #include "server/objects/gang_life.h"
@@ -29,13 +28,14 @@ bool is_shown_finished(const live::GangPtr& gang) {
   return gang && gang->finished() && gang->shown();
 }
 
-/// Without its Workload, a job would be queued again.
-bool has_job(const live::ObjectStore& objects, const core::Workload& workload) {
-  const core::Origin& origin = workload.origin;
-  const live::ApiKind* kind =
-      live::find_api_kind(ingest::split_api_version(origin.api_version).group, origin.kind);
-  return kind != nullptr && !kind->is_workload() &&
-         objects.find(kind->key(workload.namespace_name, origin.name));
+api::Write deletion_of(const live::ApiKind& kind, const std::string& namespace_name,
+                       const std::string& name) {
+  api::Write request{api::Write::Verb::kDelete};
+  request.manifest.api_version = kind.api_version(kind.versions.back());
+  request.manifest.kind = kind.kind;
+  request.manifest.namespace_name = namespace_name;
+  request.manifest.name = name;
+  return request;
 }
 
 std::unexpected<Error> fault_in(const Row& row, const Error& error) {
@@ -130,7 +130,11 @@ std::vector<api::Answer<api::Written>> Scheduler::write(std::vector<api::Write> 
   }
   std::vector<api::Answer<api::Written>> answers;
   answers.reserve(writes.size());
-  for (api::Write& each : writes) answers.push_back(write_one(std::move(each), bounds));
+  for (api::Write& each : writes) {
+    make_room(each, bounds);
+    answers.push_back(write_one(std::move(each),
+                                {bounds.object_bytes, bounds.total_bytes + deleted_gang_bytes_}));
+  }
   return answers;
 }
 
@@ -167,6 +171,7 @@ api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::Wr
     } else {  // its status is known at the end of the turn
       workloads_.insert(object.namespace_name + "/" + object.name);
     }
+    if (object.kind->part == live::ApiKind::Part::kMember) finished_jobs_.note_object(object.key());
     objects_.take(change, std::exchange(checked->probe, {}));
   }
   return std::move(checked->written);
@@ -253,14 +258,38 @@ void Scheduler::expire(std::int64_t now, std::int64_t retain, std::size_t most) 
          (finished_.size() > most || finished_.begin()->first <= now - retain)) {
     const live::GangPtr gang =
         objects_.gangs().find(finished_.extract(finished_.begin()).value().second);
-    if (!is_shown_finished(gang) || (gang->stored && has_job(objects_, *gang->workload))) continue;
-    const live::ApiKind& kind = live::workload_kind();
-    api::Write request{api::Write::Verb::kDelete};
-    request.manifest.api_version = kind.api_version(kind.versions.back());
-    request.manifest.kind = kind.kind;
-    request.manifest.namespace_name = gang->workload->namespace_name;
-    request.manifest.name = gang->workload->name;
-    (void)write({std::move(request)}, now);
+    // Without its Workload, a job would be queued again.
+    if (!is_shown_finished(gang) || (gang->stored && objects_.find(job_key(*gang->workload))))
+      continue;
+    const core::Workload& workload = *gang->workload;
+    (void)write({deletion_of(live::workload_kind(), workload.namespace_name, workload.name)}, now);
+  }
+}
+
+void Scheduler::expire_jobs(std::int64_t now, std::int64_t retain) {
+  constexpr int kMostInTurn = 4096;  // Other writes wait meanwhile.
+  now_ = std::max(now_, now);
+  for (int deleted = 0; deleted < kMostInTurn; ++deleted) {
+    const std::optional<FinishedJobs::Job> job = finished_jobs_.take_expired(now_, retain);
+    if (!job) return;
+    delete_job(*job);
+  }
+}
+
+void Scheduler::delete_job(const FinishedJobs::Job& job) {
+  const live::Object& object = *job.object;
+  if (write_one(deletion_of(*object.kind, object.namespace_name, object.name), {}))
+    deleted_gang_bytes_ += job.gang_bytes;
+}
+
+void Scheduler::make_room(const api::Write& request, const api::WriteBounds& bounds) {
+  if (request.dry_run || request.verb == api::Write::Verb::kDelete) return;
+  const std::size_t most = bounds.total_bytes / 5 * 4;
+  const std::size_t asked = std::min(request.manifest.body.size(), bounds.object_bytes);
+  while (objects_.bytes() + asked > most + deleted_gang_bytes_) {
+    const std::optional<FinishedJobs::Job> job = finished_jobs_.take_oldest();
+    if (!job) return;
+    delete_job(*job);
   }
 }
 
@@ -325,6 +354,8 @@ void Scheduler::turn() {
   run_engine(derived, turn);
   if (setup_.role == ClusterRole::kNone) hosts_.note_admissions(objects_, now_);
   write_gangs();
+  finished_jobs_.review(objects_);
+  deleted_gang_bytes_ = 0;
   write_use();
   end_turn();
 }
@@ -354,7 +385,7 @@ void Scheduler::run_engine(live::Derived& derived, const EngineFeed::Turn& turn)
 }
 
 EngineSetup Scheduler::engine_setup() const {
-  EngineSetup engine(*settings_, *settings_->find_profile(setup_.profile));
+  EngineSetup engine(*settings_, settings_->profile_with_rules());
   engine.options.explains_growth = setup_.manages_pods();
   engine.options.past_use = std::make_shared<core::UseLedger>(use_);
   engine.options.budget_counts = budget_counts_;
@@ -448,6 +479,10 @@ void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& afte
     commit_.split_domains.emplace_back(after, std::move(warning));
   if (is_shown_finished(before)) finished_.erase({before->since, before->workload->key()});
   if (is_shown_finished(after)) finished_.emplace(after->since, after->workload->key());
+  for (const live::GangPtr& each : {before, after}) {
+    if (each && each->finished() && setup_.role == ClusterRole::kNone)
+      finished_jobs_.note_gang(*each->workload);
+  }
   for (LifeEvent& event : life_events(before, after, seq, setup_.manages_pods())) {
     if (setup_.effects && event.is_effect()) open_effect(event);
     event.adopted = event.what == LifeEvent::What::kAdmit && !event.grows &&
@@ -608,7 +643,10 @@ Result<Commit> Scheduler::repeat(const Row& row, const Setup& other) {
   if (row.kind == "settings") {
     Setup setup = Setup::of_row(row.body);
     if (!other.configuration.empty()) setup.configuration = other.configuration;
-    if (!other.profile.empty()) setup.profile = other.profile;
+    if (!other.profile.empty()) {
+      setup.profile = other.profile;
+      setup.drop_partial_rules();
+    }
     if (setup.writer.starts_with("0.1.")) setup.effects = false;  // its evictions did not wait
     done = configure(std::move(setup));
     if (!done) return fail(done.error());

@@ -22,6 +22,7 @@
 #include "server/scheduler/domain_watch.h"
 #include "server/scheduler/drift.h"
 #include "server/scheduler/engine_feed.h"
+#include "server/scheduler/finished_jobs.h"
 #include "server/scheduler/host_watch.h"
 #include "server/scheduler/incomplete_groups.h"
 #include "server/scheduler/row_bodies.h"
@@ -54,7 +55,8 @@ class Scheduler {
   void begin_loading() { is_loading_ = true; }
   void end_loading(std::int64_t now);
   /// One answer for each write. Each is judged after those before it. One without a uid
-  /// gets its uid and time here.
+  /// gets its uid and time here. Beyond 80% of the bound on all bytes, the oldest finished jobs are
+  /// deleted first.
   std::vector<api::Answer<api::Written>> write(std::vector<api::Write> writes, std::int64_t now,
                                                api::WriteBounds bounds = {});
   /// The receiver has that effect. `rejected`: it will never carry out this `admit`, so the gang is
@@ -64,6 +66,9 @@ class Scheduler {
   void order(const core::Order& order, std::int64_t now);
   /// Deletes Workloads that finished `retain` ago, and the oldest beyond `most`.
   void expire(std::int64_t now, std::int64_t retain, std::size_t most);
+  /// Deletes the jobs whose time to live has passed and, unless `retain` is 0, those that finished
+  /// that long ago.
+  void expire_jobs(std::int64_t now, std::int64_t retain);
   /// Decides on the writes so far as one instant, and fires deadlines. Unless `all`, the pods of a
   /// large PodGroup that stays incomplete wait a second for another change.
   Commit settle(std::int64_t now, bool all = false);
@@ -85,6 +90,8 @@ class Scheduler {
 
   void add_row(std::string_view kind, std::string body);
   api::Answer<api::Written> write_one(api::Write request, const api::WriteBounds& bounds);
+  void delete_job(const FinishedJobs::Job& job);
+  void make_room(const api::Write& request, const api::WriteBounds& bounds);
   void note_urgency(const api::Checked& checked, bool bound);
   void end_turn();
   void turn();
@@ -123,6 +130,8 @@ class Scheduler {
 
   std::map<std::uint64_t, LifeEvent> effects_;               // not acknowledged, by id
   std::set<std::pair<std::int64_t, std::string>> finished_;  // shown gangs: since when, key
+  FinishedJobs finished_jobs_;
+  std::size_t deleted_gang_bytes_ = 0;  // The objects count these until the next turn.
 
   Evictions ordered_;  // for the next turn
   HostWatch hosts_;

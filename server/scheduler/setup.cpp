@@ -28,7 +28,21 @@ void rename_own_profiles(Setup& setup) {
   }
 }
 
+/// The text of a configuration has one line for each rule.
+bool has_partial_rules(const std::string& configuration) {
+  return configuration.contains("\n- {queue: ") || configuration.contains("\n- {kind: ");
+}
+
 }  // namespace
+
+void Setup::drop_partial_rules() {
+  const std::size_t begin = configuration.find("\nprofileRules:\n");
+  if (begin == std::string::npos || !has_partial_rules(configuration)) return;
+  std::size_t end = configuration.find('\n', begin + 1);
+  while (std::string_view(configuration).substr(end).starts_with("\n- "))
+    end = configuration.find('\n', end + 1);
+  configuration.erase(begin, end - begin);
+}
 
 Setup Setup::of(config::Settings settings, std::string profile) {
   const bool effects = !settings.server.effects_url.empty();
@@ -41,6 +55,8 @@ Setup Setup::of_row(std::string_view body) {
   (void)live::for_each_value(body, [&](const reader::Object& each) {
     out.configuration = each.root["configuration"].text();
     out.profile = each.root["profile"].text();
+    // Up to release 0.10, a server ignored such rules, and stored them all the same.
+    if (!each.root["followsRules"]) out.drop_partial_rules();
     out.effects = bool(each.root["effects"]);
     out.visibility.sees_claims = !each.root["claimsHidden"];
     for (reader::Value kind = each.root["unreadable"].first(); kind; kind = kind.next())
@@ -61,7 +77,9 @@ std::string Setup::row_body(const config::Settings& settings) const {
   for (const std::string& each : visibility.unreadable) kinds.push_back(live::json_string(each));
   return R"({"configuration":)" + live::json_string(configuration) + R"(,"effective":)" +
          live::json_string(config::view(settings, {.effective = true, .server = false})) +
-         (effects ? R"(,"effects":true)" : "") + R"(,"profile":)" + live::json_string(profile) +
+         (effects ? R"(,"effects":true)" : "") +
+         (has_partial_rules(configuration) ? R"(,"followsRules":true)" : "") + R"(,"profile":)" +
+         live::json_string(profile) +
          (role == ClusterRole::kNone
               ? ""
               : R"(,"role":)" +

@@ -41,6 +41,9 @@ struct Setup {
   bool places() const { return role == ClusterRole::kNone || role == ClusterRole::kLeader; }
   bool manages_pods() const { return role >= ClusterRole::kStandby; }
 
+  /// Gives `profile` to all workloads.
+  void drop_partial_rules();
+
   /// Leaves `writer` empty. `profile` is in `settings`.
   static Setup of(config::Settings settings, std::string profile);
   static Setup of_row(std::string_view body);

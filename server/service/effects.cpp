@@ -160,15 +160,26 @@ class EffectsParent : public caf::event_based_actor {
 }  // namespace
 
 Effects::Effects(caf::actor_system& system, Ports ports)
-    : ports_(std::move(ports)), parent_(system.spawn<EffectsParent>(&ports_)) {}
+    : ports_{std::move(ports.courier),
+             [this, tried = std::move(ports.tried)](const LifeEvent& effect, Outcome outcome,
+                                                    const std::string& fault) {
+               outcome == Outcome::kFailed ? open_.note_failure(effect, fault)
+                                           : open_.close(effect);
+               tried(effect, outcome, fault);
+             }},
+      parent_(system.spawn<EffectsParent>(&ports_)) {}
 
 void Effects::deliver(std::vector<LifeEvent> effects) {
   std::erase_if(effects, [](const LifeEvent& event) { return !event.is_effect(); });
   if (effects.empty()) return;
+  for (const LifeEvent& each : effects) open_.open(each);
   caf::anon_send(parent_, EffectsDue{std::make_shared<std::vector<LifeEvent>>(std::move(effects))});
 }
 
-void Effects::forget() { caf::anon_send(parent_, EffectsDue{}); }
+void Effects::forget() {
+  open_.clear();
+  caf::anon_send(parent_, EffectsDue{});
+}
 
 void Effects::end() { caf::anon_send_exit(parent_, caf::exit_reason::user_shutdown); }
 

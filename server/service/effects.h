@@ -17,6 +17,7 @@
 
 #include "server/scheduler/life_event.h"
 #include "server/service/courier.h"
+#include "server/service/open_effects.h"
 
 namespace tessera::server {
 
@@ -40,8 +41,10 @@ class Effects {
   /// Gives up all open effects.
   void forget();
   void end();
+  const OpenEffects& open() const { return open_; }
 
  private:
+  OpenEffects open_;
   Ports ports_;
   caf::actor parent_;
 };

@@ -81,6 +81,7 @@ bool Intake::is_due(std::int64_t now, Save save) {
 Parcel Intake::end_turn(std::int64_t now, Save save) {
   scheduler_->expire(now, settings_.retain_finished,
                      static_cast<std::size_t>(settings_.max_finished));
+  scheduler_->expire_jobs(now, settings_.retain_finished_jobs);
   const bool saves = is_due(now, save);
   Parcel out{scheduler_->settle(now, saves || !want_snapshot_.empty())};
   arrivals_.follow(scheduler_->seq(), scheduler_->now());

@@ -200,7 +200,12 @@ void Service::rows(std::uint64_t from, std::size_t most, std::function<void(Resu
 
 void Service::explain(const std::string& key, bool json,
                       std::function<void(api::Answer<std::string>)> done) {
-  state_->surveys_.explain(key, json, std::move(done));
+  state_->surveys_.explain(key, json,
+                           [&effects = state_->effects_.open(), key, json,
+                            done = std::move(done)](api::Answer<std::string> text) {
+                             if (text) text = effects.added_to(*std::move(text), key, json);
+                             done(std::move(text));
+                           });
 }
 
 void Service::summarize(std::set<std::string> keys,

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "actors/engine/offline_scheduler.h"
+#include "actors/queues/gang_profile.h"
 #include "config/schema.h"
 #include "model/reason.h"
 #include "output/json/explanation_json.h"
@@ -48,7 +49,7 @@ core::Inventory inventory_of(const ClusterState& state, std::int64_t now) {
 core::EngineOptions options_of(const ClusterState& state, std::int64_t now) {
   core::EngineOptions options;
   if (now != INT64_MAX) options.now = now;
-  options.profile = *state.basis->settings->find_profile(state.basis->setup.profile);
+  options.profile = state.basis->settings->profile_with_rules();
   options.fair_sharing = state.basis->settings->fair_sharing;
   options.fair_use = state.basis->settings->fair_use;
   options.past_use = state.use;
@@ -58,7 +59,7 @@ core::EngineOptions options_of(const ClusterState& state, std::int64_t now) {
 }
 
 std::string profile_for_clients(const core::EngineOptions& options) {
-  if (options.fair_use) return kCustomProfile;
+  if (options.fair_use || !options.profile.gang_rules.empty()) return kCustomProfile;
   const config::Settings settings = config::built_in_settings();
   for (const config::Profile& each : settings.profiles) {
     if (options.fair_sharing.empty() && config::differences(each, options.profile).empty())
@@ -92,7 +93,7 @@ output::WaitRecord wait_record(const core::WorkloadState& gang, const config::Pr
                             .origin = gang.workload->origin.display(),
                             .reason = api::reason_of(gang),
                             .message = std::string(core::reason_meaning(reason)),
-                            .profile = profile.name,
+                            .profile = core::profile_of(*gang.workload, profile).name,
                             .cluster_queue = gang.cluster_queue};
   if (reason == core::Reason::kInvalid) record.outcome = core::Outcome::kInvalid;
   if (!gang.workload->gang.pod_sets.empty()) record.pod_set = gang.workload->gang.pod_sets[0].name;

@@ -288,7 +288,7 @@ const ClaimCase kClaimCases[] = {
      domain("d") + claiming_job("t", 2, spec(4, kChannel)), "t: a2 b1", "",
      "profiles: [{name: own, computeDomainPlacement: false}], profileRules: [{profile: own}]"},
     {"KueueIgnoresClaims", nodes({{'a', 2}}), domain("d") + claiming_job("t", 2, spec(1, kChannel)),
-     "t: a1 a1", "not honoured: resource claims", "profileRules: [{kind: Job, profile: kueue}]"},
+     "t: a1 a1", "not honoured: resource claims", "profileRules: [{profile: kueue}]"},
     {"DomainsShareNoNode", nodes({{'a', 3}}),
      domain("d") + domain("e") + claiming_job("t", 2, spec(1, kChannel)) +
          claiming_job("u", 2, spec(1, claims("e"))),

@@ -271,24 +271,27 @@ TEST(Schedule, QuietLeavesOnlyErrors) {
   EXPECT_EQ(run.err, "");
 }
 
-TEST(Schedule, ProfileRulesThatDisagreeFallBackToDefault) {
+TEST(Schedule, AKindHasTheProfileOfItsRuleUnlessAFlagNamesOne) {
   const Scratch scratch;
   const std::string config =
       scratch.file("config.yaml",
-                   "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\n"
-                   "profileRules:\n- {kind: Job, profile: kueue-0.19}\n- {profile: default}\n");
+                   "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\nprofiles: [{name: own, "
+                   "localityWait: 1m}]\nprofileRules: [{kind: Job, profile: own}]\n");
   const std::string nodes = scratch.file("c.yaml", kNode);
-  const std::string pod =
-      "---\napiVersion: v1\nkind: Pod\nmetadata: {name: p, namespace: ns}\nspec: {containers: "
-      "[{name: c, resources: {requests: {cpu: 1}}}]}\n";
-  const auto with = [&](const std::string& jobs) {
-    return tessera(
-        {"schedule", "-C", nodes, "-f", scratch.file("j.yaml", jobs), "--config", config, "-v"});
+  const std::string both = scratch.file(
+      "j.yaml",
+      job("j", 1) +
+          "---\napiVersion: v1\nkind: Pod\nmetadata: {name: p, namespace: ns}\nspec: {containers: "
+          "[{name: c, resources: {requests: {cpu: 1}}}]}\n");
+  const auto explain = [&](std::vector<std::string> words) {
+    words.insert(words.begin(),
+                 {"explain", "-C", nodes, "-f", both, "--config", config, "-n", "ns"});
+    return tessera(words).out;
   };
-  EXPECT_THAT(with(job("j", 1)).err, HasSubstr("profile kueue-0.19"));
-  const Answer both = with(job("j", 1) + pod);
-  EXPECT_THAT(both.err, HasSubstr("profileRules choose several profiles"));
-  EXPECT_THAT(both.err, HasSubstr("profile default"));
+  EXPECT_THAT(explain({"job/j"}), testing::ContainsRegex("profile +own"));
+  EXPECT_THAT(explain({"pod/p"}), testing::ContainsRegex("profile +default"));
+  EXPECT_THAT(explain({"job/j", "--profile", "default"}),
+              testing::ContainsRegex("profile +default"));
 }
 
 TEST(Schedule, SummaryFileIsWholeAndTheOnlyFileLeft) {

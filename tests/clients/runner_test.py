@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs jobs through examples/runner. The argument is the program."""
 
+import json
 import os
 import signal
 import socket
@@ -13,6 +14,16 @@ from pathlib import Path
 TESSERA = sys.argv.pop()
 EXAMPLE = Path("examples/runner")
 COMMAND = """[sh, -c, 'echo "rank $RANK runs on $NODE"']"""
+QUEUE = {"kueue.x-k8s.io/queue-name": "gpu"}
+
+
+def template_of(*containers):
+    resources = {"limits": {"nvidia.com/gpu": 1}}
+    all_containers = [
+        {"name": name, "command": ["sh", "-c", f"echo $JOB $RANK {name}"], "resources": resources}
+        for name in containers
+    ]
+    return {"spec": {"containers": all_containers}}
 
 
 def free_port():
@@ -46,14 +57,21 @@ class Runner(unittest.TestCase):
         return subprocess.check_output([TESSERA, *words, "-s", self.address], input=text, text=True)
 
     def submit(self, command):
-        self.ask(
-            "apply", "-f", "-", text=(EXAMPLE / "hello.yaml").read_text().replace(COMMAND, command)
-        )
+        self.apply((EXAMPLE / "hello.yaml").read_text().replace(COMMAND, command))
+
+    def apply(self, text):
+        self.ask("apply", "-f", "-", text=text)
         self.assertEqual(next(self.lines), "admit hello")
 
-    def ends_as(self, condition):
+    def apply_object(self, version, kind, spec):
+        metadata = {"name": "hello", "namespace": "ml", "labels": QUEUE}
+        self.apply(
+            json.dumps({"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec})
+        )
+
+    def ends_as(self, condition, kind="job"):
         self.assertEqual(next(self.lines), "end hello")
-        self.assertIn(condition, self.ask("get", "job/hello", "-n", "ml", "-o", "json"))
+        self.assertIn(condition, self.ask("get", kind + "/hello", "-n", "ml"))
         self.assertIn("Finished", self.ask("get", "workloads", "-n", "ml"))
 
     def test_a_job_runs_to_its_end(self):
@@ -61,6 +79,24 @@ class Runner(unittest.TestCase):
         for rank, line in enumerate(sorted(next(self.lines) for _ in range(2))):
             self.assertRegex(line, f"rank {rank} runs on .")
         self.ends_as("Complete")
+
+    def test_every_completion_and_container_of_a_jobset_runs(self):
+        workers = {"parallelism": 2, "completions": 3, "template": template_of("a")}
+        jobs = [
+            {"name": "w", "replicas": 2, "template": {"spec": workers}},
+            {"name": "w-0", "template": {"spec": {"template": template_of("b", "c")}}},
+        ]
+        self.apply_object("jobset.x-k8s.io/v1alpha2", "JobSet", {"replicatedJobs": jobs})
+        expected = [f"hello-w-{job} {rank} a" for job in range(2) for rank in range(3)]
+        expected += ["hello-w-0-0 0 b", "hello-w-0-0 0 c"]
+        self.assertCountEqual([next(self.lines) for _ in expected], expected)
+        self.ends_as("Complete", "jobset")
+
+    def test_another_kind_is_refused_and_gives_its_nodes_back(self):
+        replicas = {"Master": {"replicas": 1, "template": template_of("pytorch")}}
+        self.apply_object("kubeflow.org/v1", "PyTorchJob", {"pytorchReplicaSpecs": replicas})
+        self.assertIn("cannot run a PyTorchJob", next(self.lines))
+        self.assertEqual(next(self.lines), "evict hello")
 
     def test_one_failed_pod_fails_the_job(self):
         self.submit("[sh, -c, 'test $RANK = 0 && tail -f /dev/null']")

@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "ingest/reader/load_settings.h"
+
 namespace tessera::config {
 namespace {
 
@@ -36,13 +38,39 @@ TEST(Glob, HostilePatternEndsSoon) {
   EXPECT_FALSE(glob_matches(pattern + "b", std::string(10'000, 'a')));
 }
 
+LoadedSettings with_rules(const std::string& rules) {
+  return parse_settings(
+      "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\nprofiles:\n"
+      "- {name: one, localityWait: 1m}\n- {name: two, algorithm: {required: MostFreeCapacity}}\n"
+      "- {name: three, balancedPlacement: Kueue}\n- {name: single, batch: 1}\nprofileRules:\n" +
+          rules,
+      "c.yaml");
+}
+
 TEST(ProfileRules, FirstMatchWinsAndAnEmptyFieldMatchesAll) {
-  const std::vector<ProfileRule> rules = {
-      {"prod-*", "Job", "one"}, {"prod-*", "", "two"}, {"", "JobSet", "three"}};
-  EXPECT_EQ(profile_by_rules(rules, "prod-a", "Job"), "one");
-  EXPECT_EQ(profile_by_rules(rules, "prod-a", "JobSet"), "two");
-  EXPECT_EQ(profile_by_rules(rules, "dev", "JobSet"), "three");
-  EXPECT_EQ(profile_by_rules(rules, "dev", "Job"), "default");
+  const Profile all = with_rules(
+                          "- {queue: prod-*, kind: Job, profile: one}\n"
+                          "- {queue: prod-*, profile: two}\n- {kind: JobSet, profile: three}\n")
+                          .settings.profile_with_rules();
+  EXPECT_EQ(all.of("prod-a", "Job").name, "one");
+  EXPECT_EQ(all.of("prod-a", "JobSet").name, "two");
+  EXPECT_EQ(all.of("dev", "JobSet").name, "three");
+  EXPECT_EQ(all.of("dev", "Job").name, "default");
+}
+
+TEST(ProfileRules, NothingAfterARuleForAllCounts) {
+  const LoadedSettings read =
+      with_rules("- {queue: '*', profile: one}\n- {kind: Job, profile: single}");
+  EXPECT_TRUE(read.errors.empty());
+  EXPECT_EQ(read.settings.profile_with_rules().of("dev", "Job").name, "one");
+}
+
+TEST(ProfileRules, AKeyThatConcernsAllQueuesMustAgree) {
+  const LoadedSettings read = with_rules("- {queue: prod, profile: single}");
+  ASSERT_EQ(read.errors.size(), 1U);
+  EXPECT_TRUE(read.errors[0].text().contains(
+      "c.yaml:9:26: profileRules[0].profile: a queue or a kind cannot have its own batch"))
+      << read.errors[0].text();
 }
 
 }  // namespace

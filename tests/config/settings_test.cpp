@@ -499,7 +499,7 @@ TEST(View, IsReadBackAsTheSameSettings) {
       "resources: {excludeResourcePrefixes: [a.b/], transformations: [{input: cpu, strategy: "
       "Replace, "
       "multiplyBy: x, outputs: {c: 1500m}}]}\n"
-      "profileRules:\n- {queue: 'prod-*', kind: Job, profile: p}\n");
+      "profileRules:\n- {queue: 'prod-*', kind: Job, profile: p}\n- {profile: p}\n");
   ASSERT_TRUE(first.errors.empty()) << first.errors[0].text();
   const std::string text = view(first.settings, {});
   const LoadedSettings again = parse_settings(text, "again.yaml");

@@ -132,7 +132,11 @@ std::string Story::settings() const {
   return with_numbers(
              "profiles: [{name: base, replacement: {protectedGpus: $, successorWindow: $s}}, ",
              {4 * protected_nodes, successor_window}) +
-         "{name: story, " + (protected_nodes > 0 ? "extends: base, " : "") + profile + "}]\n" +
+         "{name: story, " + (protected_nodes > 0 ? "extends: base, " : "") + profile + "}" +
+         (own_queues.empty() ? "" : ", {name: own, extends: story, " + own_profile + "}") +
+         "]\nprofileRules: [" +
+         (own_queues.empty() ? "" : "{queue: '" + own_queues + "', profile: own}, ") +
+         "{profile: story}]\n" +
          (fair_use.empty() ? "" : "admissionFairSharing: " + fair_use + "\n") +
          (shares_fairly ? "fairSharing: {preemptionStrategies: [LessThanOrEqualToFinalShare, "
                           "LessThanInitialShare]}\n"
@@ -245,7 +249,7 @@ StoryLog Story::simulate(core::SimulationResult* result) const {
     outages.push_back({&input.inventory.nodes.at(static_cast<std::size_t>(each.node)),
                        each.at * kStorySecond, (each.at + each.down) * kStorySecond,
                        each.is_drained});
-  const config::Profile& chosen = *read.settings.find_profile("story");
+  const config::Profile chosen = read.settings.profile_with_rules();
   core::LocalEngine engine(std::make_shared<const core::Definitions>(input.inventory),
                            {.profile = chosen,
                             .fair_sharing = read.settings.fair_sharing,

@@ -64,6 +64,7 @@ struct Story {
   int successor_window = 0;         // It needs `protected_nodes`.
   bool repairs_as_cluster = false;  // Only simulate() heeds this.
   static constexpr int kLab = 3;
+  std::string own_queues = {}, own_profile = {};  // A rule gives the matching queues these keys.
 
   int flavor_of(int node) const {
     return node >= nodes ? kLab : has_flavors && node / 4 == 1 ? 1 : 0;

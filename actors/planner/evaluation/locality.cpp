@@ -7,6 +7,7 @@
 #include <set>
 
 #include "actors/capacity/tree_hosts.h"
+#include "actors/queues/gang_profile.h"
 #include "topology/derive.h"
 
 namespace tessera::core {
@@ -210,8 +211,8 @@ std::string scattering_text(const FlavorRejection& rejection) {
 
 std::int64_t insists_until(const Workload& workload, const config::Profile& profile,
                            std::int64_t now) {
-  const std::int64_t wait =
-      workload.locality_wait < 0 ? profile.locality_wait : workload.locality_wait;
+  const std::int64_t wait = workload.locality_wait < 0 ? profile_of(workload, profile).locality_wait
+                                                       : workload.locality_wait;
   const WorkloadStatus& status = workload.status;
   const bool restarts =
       status.evicted || status.requeues > 0 || status.in_repair || status.predecessor;

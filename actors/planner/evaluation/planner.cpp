@@ -7,6 +7,7 @@
 #include "actors/flavors/quota_check.h"
 #include "actors/planner/evaluation/locality.h"
 #include "actors/queues/admission_checks.h"
+#include "actors/queues/gang_profile.h"
 #include "model/slots.h"
 #include "solver/lowering/flat_gang.h"
 #include "solver/lowering/tree_members.h"
@@ -191,7 +192,17 @@ Planner::Planner(std::span<const Flavor> flavors,
       options_(search_options(profile)),
       partial_admission_(profile.partial_admission),
       provisions_(provisions),
-      flavor_without_requests_(profile.flavor_without_requests) {}
+      flavor_without_requests_(profile.flavor_without_requests),
+      with_rules_(profile.gang_rules.empty() ? nullptr : &profile) {}
+
+Planner Planner::for_gang(const Workload& workload) const {
+  if (with_rules_ == nullptr) return *this;
+  Planner own(flavors_, tree_rules_.topologies, profile_of(workload, *with_rules_), provisions_);
+  own.with_rules_ = nullptr;
+  own.options_.by_flavor = options_.by_flavor;
+  own.insists_ = insists_;
+  return own;
+}
 
 bool Planner::delays(const FlavorProblem& problem, const FlavorChoice& choice) const {
   if (!provisions_ || problem.queue->provisioning.empty()) return false;
@@ -220,6 +231,8 @@ Planner Planner::insisting() const {
 
 Attempt Planner::evaluate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                           QuotaRule rule, Allowance& allowance) const {
+  if (with_rules_ != nullptr)
+    return for_gang(workload).evaluate(workload, queue, books, rule, allowance);
   const auto scattered = [&](const Attempt& each) {
     return scattering({workload.gang, each.pod_sets, flavors_, books.cluster()});
   };
@@ -370,6 +383,8 @@ std::vector<solver::PodSetTarget> Planner::targets_of(std::span<const std::int64
 solver::Answer Planner::place(const Workload& workload, std::span<const std::int64_t> counts,
                               const FlavorChoice& choice, ClusterUsage& books,
                               topology::Basis basis, Allowance& allowance) const {
+  if (with_rules_ != nullptr)
+    return for_gang(workload).place(workload, counts, choice, books, basis, allowance);
   if (choice.delayed) return solver::Placement{std::vector<solver::PodSetPlacement>(counts.size())};
   books.open_locks(workload.gang);
   const std::vector<solver::PodSetTarget> targets = targets_of(counts, choice, books.cluster());
@@ -381,8 +396,8 @@ solver::Answer Planner::place(const Workload& workload, std::span<const std::int
   }
   auto tree = solver::tree_of_flat(workload.gang, counts, targets, options);
   if (auto* fault = std::get_if<solver::Refusal>(&tree)) return std::move(*fault);
-  const TreeCase of{&workload, &std::get<solver::Gang>(tree), &choice, &books, basis};
-  return allowance.pay(place_case(tree_rules_, of, solver::TreePart::kMinimum, options));
+  const TreeCase as_tree{&workload, &std::get<solver::Gang>(tree), &choice, &books, basis};
+  return allowance.pay(place_case(tree_rules_, as_tree, solver::TreePart::kMinimum, options));
 }
 
 std::vector<PodSetDecision> Planner::decide(std::span<const std::int64_t> counts,
@@ -519,6 +534,8 @@ std::optional<Planner::TreeProblem> Planner::tree_problem(const Workload& worklo
                                                           const PlanQueue& queue,
                                                           ClusterUsage& books, QuotaRule rule,
                                                           const Admission* held) const {
+  if (with_rules_ != nullptr)
+    return for_gang(workload).tree_problem(workload, queue, books, rule, held);
   books.open_locks(workload.gang);
   const bool is_tree = workload.gang.is_tree();
   const std::vector<std::int64_t> counts =
@@ -547,14 +564,15 @@ std::optional<Planner::TreeProblem> Planner::tree_problem(const Workload& worklo
 Attempt Planner::evaluate_whole(const Workload& workload, const PlanQueue& queue,
                                 ClusterUsage& books, QuotaRule rule) const {
   Allowance unlimited;
-  return evaluate_tree(workload, queue, books, rule, solver::TreePart::kElastic, nullptr,
-                       unlimited);
+  return for_gang(workload).evaluate_tree(workload, queue, books, rule, solver::TreePart::kElastic,
+                                          nullptr, unlimited);
 }
 
 Attempt Planner::grow(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                       const Admission& held, QuotaRule rule, Allowance& allowance) const {
   books.live_index().begin_cycle();
-  return evaluate_tree(workload, queue, books, rule, solver::TreePart::kElastic, &held, allowance);
+  return for_gang(workload).evaluate_tree(workload, queue, books, rule, solver::TreePart::kElastic,
+                                          &held, allowance);
 }
 
 }  // namespace tessera::core

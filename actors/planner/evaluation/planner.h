@@ -44,7 +44,7 @@ struct Allowance {
 
 class Planner {
  public:
-  /// `flavors` and `topologies`, those of the input, outlive the planner.
+  /// All three outlive the planner. `flavors` and `topologies` are those of the input.
   Planner(std::span<const Flavor> flavors, std::span<const topology::TopologySpec> topologies,
           const config::Profile& profile, bool provisions = true);
 
@@ -91,6 +91,8 @@ class Planner {
   /// The same planner, but pod sets on different flavors are placed in spec order too, not flavor
   /// by flavor: for whoever tries them in other orders (actors/feasibility/any_order.h).
   Planner in_spec_order() const;
+  /// Returns a planner whose options() and tree_rules() are those of the gang's profile.
+  Planner for_gang(const Workload& workload) const;
   /// Returns a planner whose evaluate() refuses a placement that has a scattering() (locality.h).
   Planner insisting() const;
   bool gives_flavor_without_requests() const { return flavor_without_requests_; }
@@ -153,6 +155,7 @@ class Planner {
   bool partial_admission_, provisions_;
   bool flavor_without_requests_;
   bool insists_ = false;
+  const config::Profile* with_rules_;  // It is null if all gangs get the same options.
 };
 
 /// What a pod set holds lies on flavors, and what it gets besides must lie on the same ones.

@@ -165,7 +165,7 @@ solver::Answer Refit::search_as_kueue() {
   }
   books_.open_locks(workload_.gang);
   return solver::replace_as_kueue(workload_.gang, ranks_, targets_, books_.scratch_capacity(),
-                                  context_.planner->options());
+                                  context_.planner->for_gang(workload_).options());
 }
 
 solver::Answer Refit::search() {
@@ -188,7 +188,8 @@ solver::Answer Refit::search() {
   }
   if (gang.is_tree()) return search_tree(gang);
   if (std::optional<solver::Answer> answer = search_flat(counts)) return *std::move(answer);
-  auto tree = solver::tree_of_flat(gang, counts, targets_, context_.planner->options());
+  auto tree =
+      solver::tree_of_flat(gang, counts, targets_, context_.planner->for_gang(workload_).options());
   if (auto* fault = std::get_if<solver::Refusal>(&tree)) return std::move(*fault);
   return search_tree(std::get<solver::Gang>(tree));
 }
@@ -229,8 +230,9 @@ std::optional<solver::Answer> Refit::search_one(std::size_t p) {
     leader.topology = {
         pod_sets[other].topology.required, pod_sets[other].topology.preferred, {}, {}};
   }
-  solver::Answer answer = solver::fill_gaps(problem, books_.scratch_capacity(),
-                                            context_.planner->options(), &books_.live_index());
+  solver::Answer answer =
+      solver::fill_gaps(problem, books_.scratch_capacity(),
+                        context_.planner->for_gang(workload_).options(), &books_.live_index());
   if (auto* refusal = std::get_if<solver::Refusal>(&answer)) {
     refusal->pod_set = static_cast<std::uint32_t>(p);
     return answer;
@@ -249,8 +251,9 @@ solver::Answer Refit::search_tree(const solver::Gang& tree) {
   for (const std::uint32_t p : rest.origin) choice.pod_sets.push_back(choice_.pod_sets[p]);
   const TreeCase of{&workload_, &rest.gang, &choice, &books_, topology::Basis::kFree,
                     &held_,     nullptr,    true};
-  solver::Answer answer = place_case(context_.planner->tree_rules(), of, solver::TreePart::kMinimum,
-                                     context_.planner->options());
+  solver::Answer answer =
+      place_case(context_.planner->for_gang(workload_).tree_rules(), of, solver::TreePart::kMinimum,
+                 context_.planner->for_gang(workload_).options());
   if (auto* refusal = std::get_if<solver::Refusal>(&answer)) {
     refusal->pod_set = rest.origin.at(refusal->pod_set);
     refusal->group = 0;

@@ -11,6 +11,7 @@
 #include "actors/preemption/displacement.h"
 #include "actors/preemption/promises_aside.h"
 #include "actors/preemption/shared_searches.h"
+#include "actors/queues/gang_profile.h"
 #include "model/surplus.h"
 #include "solver/lowering/tree_members.h"
 
@@ -374,7 +375,8 @@ std::optional<Preemption> Preemptor::search_shared(const PlanQueue& queue, const
   const PreemptionPolicy policy{.within_cohort = queue.preemption.within_cohort};
   const auto rules = [&](const Contest& contest) { return kueue_rules(contest, policy); };
   const VictimChoice& choice = context_.shared_searches->find(
-      {demand, books().ledger(), policy.within_cohort, closed_.value(), has_held_nodes},
+      {demand, books().ledger(), policy.within_cohort, closed_.value(), has_held_nodes,
+       profile_of(*demand.workload, context_.options->profile).name},
       [&] { return choose_among(demand, rules, may_shrink(), {}, nullptr); });
   const bool needs_no_own = !choice.found.victims.empty() && choice.end == SearchEnd::kPlain;
   if (concerns_budgets(choice.found) || (has_own && !needs_no_own)) return std::nullopt;

@@ -10,9 +10,8 @@
 namespace tessera::app {
 namespace {
 
-bool is_eligible(const Standing& each) {
-  return !each.dropped && each.broken.empty() && !each.objective.strands;
-}
+bool is_in_bounds(const Standing& each) { return each.broken.empty() && !each.objective.strands; }
+bool is_eligible(const Standing& each) { return each.dropped_by == nullptr && is_in_bounds(each); }
 
 bool ranks_before(const Standing& a, const Standing& b) {
   const auto rank = [](const Standing& each) {
@@ -35,14 +34,9 @@ class Race {
     for (std::size_t seen = kLeastSamples; seen < plan_.training() && !result_.interrupted;
          ++seen) {
       drop_losers(seen);
-      std::vector<const config::Profile*> left;
-      for (const Standing& each : field_) {
-        if (!each.dropped) left.push_back(each.profile);
-      }
-      result_.interrupted = !simulate(left, seen, seen + 1, still_needed(left.size(), seen + 1));
-      for (Standing& each : field_) {
-        if (!each.dropped && !result_.interrupted) each = judge(each.profile, 0, seen + 1);
-      }
+      do {
+        result_.interrupted = !advance(seen + 1);
+      } while (!result_.interrupted && bring_back());
     }
     std::stable_sort(field_.begin(), field_.end(), ranks_before);
     for (Standing& each : field_) {
@@ -55,6 +49,7 @@ class Race {
       result_.interrupted = !simulate({field_[0].profile}, plan_.training(), plan_.samples, 0);
       if (!result_.interrupted) judge_held_back(field_[0].profile);
     }
+    if (plan_.peer && !result_.interrupted) result_.interrupted = !compare_with(*plan_.peer);
     for (const auto& [cell, found] : known_)
       result_.never_start += cell.first == &plan_.baseline ? found.left_waiting : 0;
     return std::move(result_);
@@ -89,10 +84,47 @@ class Race {
     if (!is_eligible(leader)) return;
     const std::vector<Figures> led = figures(leader.profile, 0, seen);
     for (Standing& each : field_) {
-      each.dropped = each.dropped ||
-                     pair_up(plan_.objective.metric, figures(each.profile, 0, seen), led).verdict ==
-                         Verdict::kWorse;
+      if (each.dropped_by == nullptr &&
+          pair_up(plan_.objective.metric, figures(each.profile, 0, seen), led).verdict ==
+              Verdict::kWorse)
+        each.dropped_by = leader.profile;
     }
+  }
+
+  /// Judges the remaining candidates on so many samples. Returns false at an interruption.
+  bool advance(std::size_t samples) {
+    std::vector<const config::Profile*> left;
+    for (const Standing& each : field_) {
+      if (each.dropped_by == nullptr) left.push_back(each.profile);
+    }
+    if (!simulate(left, 0, samples, still_needed(left.size(), samples))) return false;
+    for (Standing& each : field_) {
+      if (each.dropped_by == nullptr) each = judge(each.profile, 0, samples);
+    }
+    return true;
+  }
+
+  /// Returns true if a candidate was dropped by a leader that has since left the bounds.
+  bool bring_back() {
+    bool has_returned = false;
+    for (Standing& each : field_) {
+      const auto leader = std::ranges::find(field_, each.dropped_by, &Standing::profile);
+      if (leader == field_.end() || is_in_bounds(*leader)) continue;
+      each.dropped_by = nullptr;
+      has_returned = true;
+    }
+    return has_returned;
+  }
+
+  bool compare_with(const config::Profile& peer) {
+    if (!simulate({&peer}, plan_.training(), plan_.samples, 0)) return false;
+    const auto to_peer = [&](const config::Profile* own) {
+      return pair_up(plan_.objective.metric, figures(own, plan_.training(), plan_.samples),
+                     figures(&peer, plan_.training(), plan_.samples));
+    };
+    result_.baseline_to_peer = to_peer(&plan_.baseline);
+    if (result_.held_back) result_.best_to_peer = to_peer(result_.held_back->profile);
+    return true;
   }
 
   const config::Profile* owner(const config::Profile* profile) const {
@@ -169,10 +201,12 @@ class Race {
 const config::Profile* RacePlan::first_alike(const config::Profile& profile) const {
   const auto is_alike = [&](config::Profile other) {
     if (!may_preempt && profile.protected_gpus == 0) other.max_patience = profile.max_patience;
-    return config::differences(other, profile).empty();
+    return config::differences(other, profile).empty() &&
+           other.gang_rules.size() == profile.gang_rules.size();
   };
   if (is_alike(baseline)) return &baseline;
-  return may_preempt ? &profile : &*std::find_if(candidates.begin(), candidates.end(), is_alike);
+  const auto first = std::ranges::find_if(candidates, is_alike);
+  return first == candidates.end() ? &profile : &*first;
 }
 
 std::vector<Cell> all_cells(const RacePlan& plan) {
@@ -184,6 +218,10 @@ std::vector<Cell> all_cells(const RacePlan& plan) {
   for (const config::Profile* profile : profiles) {
     for (std::size_t sample = 0; sample < plan.samples; ++sample)
       cells.push_back({profile, sample});
+  }
+  if (plan.peer && plan.first_alike(*plan.peer) == &*plan.peer) {
+    for (std::size_t sample = plan.training(); sample < plan.samples; ++sample)
+      cells.push_back({&*plan.peer, sample});
   }
   return cells;
 }

@@ -2,8 +2,9 @@
 // Start here. Race: finds the best candidate on the training samples, and judges it on the others.
 //
 // All candidates run on three samples. Before each further sample, those that are worse than the
-// leader drop out. Only the winner and the baseline see the held-back samples, so the choice among
-// many candidates cannot bias the verdict. The outcome depends on the figures alone.
+// leader drop out, and they return if that leader breaks a constraint later. Only the winner and
+// the baseline see the held-back samples, so the choice among many candidates cannot bias the
+// verdict. The outcome depends on the figures alone.
 #pragma once
 
 #include <functional>
@@ -21,7 +22,8 @@ struct RacePlan {
   std::vector<config::Profile> candidates = {};  // all different
   Objective objective = {};
   std::size_t samples = 12, held_back = 6;
-  bool may_preempt = true;  // Without preemption, patience has no effect.
+  bool may_preempt = true;                   // Without preemption, patience has no effect.
+  std::optional<config::Profile> peer = {};  // It runs on the held-back samples, for comparison.
 
   std::size_t training() const { return samples - held_back; }
   /// Returns the first profile that must decide as this candidate does. The two share their
@@ -54,7 +56,7 @@ struct Standing {
   Paired objective = {}, use = {};
   std::vector<std::string> broken = {};  // constraints
   std::vector<Paired> missed = {};       // These are their metrics, in the same order.
-  bool dropped = false;
+  const config::Profile* dropped_by = nullptr;
   bool front = false;  // no other candidate beats it in both objective and use
 };
 
@@ -63,6 +65,8 @@ struct RaceResult {
   bool has_best = false;
   std::optional<Standing> held_back = {};
   std::vector<Paired> costs = {};  // The best candidate is worse in these on the held-back samples.
+  /// These compare the objective with that of the peer, on the held-back samples.
+  std::optional<Paired> baseline_to_peer = {}, best_to_peer = {};
   bool interrupted = false;
   std::int64_t never_start = 0;  // gangs under the baseline, in the samples that it ran
 

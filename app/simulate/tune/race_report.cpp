@@ -47,7 +47,7 @@ RaceTree standing_json(const Standing& each, const config::Profile& baseline) {
           {"comparison", each.objective.json(profile.name, baseline.name)},
           {"gpuUseLoaded", each.use.json(profile.name, baseline.name)},
           {"brokenConstraints", each.broken},
-          {"dropped", each.dropped},
+          {"dropped", each.dropped_by != nullptr},
           {"front", each.front}};
 }
 
@@ -69,6 +69,13 @@ std::string race_json(const RacePlan& plan, const RaceResult& result, const Race
     for (const Paired& each : result.costs)
       costs.push_back(each.json(held->profile->name, plan.baseline.name));
   }
+  out["gangs"] = record.gangs;
+  if (record.is_too_short()) out["gangsNeeded"] = record.gangs_needed;
+  if (plan.peer && result.baseline_to_peer)
+    out["kueue"]["baseline"] = result.baseline_to_peer->json(plan.baseline.name, plan.peer->name);
+  if (plan.peer && result.best_to_peer)
+    out["kueue"]["best"] =
+        result.best_to_peer->json(result.candidates[0].profile->name, plan.peer->name);
   return output::json_text(out);
 }
 
@@ -150,7 +157,7 @@ std::string held_back_text(const Standing& held) {
     return "held back  " + held.profile->name + " changed the " + aim.metric.name() + " by " +
            aim.change_text() + ", but " +
            counted(static_cast<std::int64_t>(aim.samples), "sample", "samples") +
-           " cannot rule out chance. Use a longer trace.";
+           " cannot rule out chance.";
   return "held back  " + held.profile->name + ": " +
          (held.objective.samples > 0 ? held.objective.change_text() + ", " : "") +
          held.objective.verdict_text() +
@@ -170,14 +177,30 @@ void add_costs(const RacePlan& plan, const RaceResult& result, output::Report& o
   for (const std::string& line : lines) out.parts.emplace_back("cost       " + line);
 }
 
+std::string too_short_text(const RacePlan& plan, const RaceRecord& record) {
+  const std::int64_t each = record.gangs_needed / static_cast<std::int64_t>(plan.samples);
+  return "the trace is too short to show a gain: it has " + grouped(record.gangs, "gang", "gangs") +
+         ", and about " + with_commas(record.gangs_needed) + " would suffice (" +
+         with_commas(each) + " in each sample). Use a longer trace, or --mix with more --gangs.";
+}
+
+void add_peer(const RacePlan& plan, const RaceResult& result, output::Report& out) {
+  if (!plan.peer || !result.baseline_to_peer || result.baseline_to_peer->samples == 0) return;
+  const Paired& own = *result.baseline_to_peer;
+  std::string line =
+      "Kueue      " + plan.peer->name + " has " + own.metric.value_text(own.baseline) +
+      " on the held-back samples; against that, " + plan.baseline.name + ": " + own.change_text();
+  if (result.best_to_peer && result.candidates[0].profile->name != plan.baseline.name)
+    line += ", " + result.candidates[0].profile->name + ": " + result.best_to_peer->change_text();
+  out.parts.emplace_back(std::move(line));
+}
+
 std::string conclusion(const RaceResult& result, const RaceRecord& record) {
   if (result.interrupted) return "interrupted before the verdict: no change is recommended";
   if (!result.has_best) return "no candidate meets the constraints: no change is recommended";
   if (!result.recommended()) return "no change is recommended";
   return result.held_back->profile->name + " is recommended" +
-         (record.written.empty()
-              ? ""
-              : "; use it with --config " + shell_word(record.written) + " --profile tuned");
+         (record.written.empty() ? "" : "; use it with --config " + shell_word(record.written));
 }
 
 std::string race_answer(const RacePlan& plan, const RaceResult& result) {
@@ -225,6 +248,10 @@ output::Report race_report(const RacePlan& plan, const RaceResult& result,
   output::Report out{"Tuning", {}, {standings_plot(plan, result)}, race_json(plan, result, record)};
   out.parts.emplace_back(conclusion(result, record));
   out.answer = race_answer(plan, result);
+  if (record.is_too_short()) {
+    out.parts.emplace_back(too_short_text(plan, record));
+    out.answer += " However, " + too_short_text(plan, record);
+  }
   if (result.held_back) out.parts.emplace_back(held_back_text(*result.held_back));
   if (result.recommended()) add_costs(plan, result, out);
   if (!result.has_best && !result.candidates.empty() && !result.candidates[0].broken.empty())
@@ -239,6 +266,7 @@ output::Report race_report(const RacePlan& plan, const RaceResult& result,
                          grouped(std::ssize(result.candidates), "candidate", "candidates") +
                          " on " + std::to_string(plan.training()) + " samples, " +
                          std::to_string(plan.held_back) + " held back; " + record_text(record));
+  add_peer(plan, result, out);
   out.parts.emplace_back(standings_table(plan, result));
   if (const std::size_t rest = result.candidates.size() - shown_standings(result).size(); rest > 0)
     out.parts.emplace_back("and " + std::to_string(rest) +
@@ -255,6 +283,7 @@ std::string tuned_configuration(config::Settings settings, const RacePlan& plan,
   std::erase_if(settings.profiles,
                 [](const config::Profile& each) { return each.name == "tuned"; });
   settings.profiles.emplace_back(*result.candidates[0].profile).name = "tuned";
+  settings.profile_rules = {{"", "", "tuned"}};
   const std::string comments[] = {
       "The profile \"tuned\" was written by tessera " + record.version + ".",
       "Command: " + record.command,

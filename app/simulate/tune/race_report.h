@@ -17,7 +17,10 @@ struct RaceRecord {
   std::uint64_t seed = 1;
   std::int64_t simulated = 0, reused = 0;
   std::int64_t wall_nanoseconds = 0;
-  std::string written = {};  // the file with the recommended profile
+  std::string written = {};                  // the file with the recommended profile
+  std::int64_t gangs = 0, gangs_needed = 0;  // The second is set only without a recommendation.
+
+  bool is_too_short() const { return gangs_needed > gangs; }
 };
 
 output::Report race_report(const RacePlan& plan, const RaceResult& result,

@@ -166,6 +166,10 @@ std::vector<std::string> idle_axes(const Space& space) {
       if (!axis.values.empty())
         axis.field->set(widest, *std::max_element(axis.values.begin(), axis.values.end()));
     }
+    if (widest.needs_other_rounds())
+      warnings.push_back(config::ValueReader::numbered("profiles", i) +
+                         ": candidates with backfill, maxPatience or localityWait are left out, "
+                         "because they need rounds: Sequential");
     for (const Grid::Axis& axis : space[i].axes) {
       if (const char* why = axis.field->why_without_effect(widest))
         warnings.push_back(config::ValueReader::numbered("profiles", i) + ": " + axis.field->path +
@@ -180,6 +184,7 @@ std::vector<config::Profile> draw_candidates(const Space& space, const config::S
   std::vector<config::Profile> out;
   std::set<std::vector<std::int64_t>> seen;
   const auto take = [&](config::Profile profile) {
+    profile.gang_rules.clear();  // A candidate places all gangs.
     std::vector<std::int64_t> values;
     for (const config::ProfileField& field : config::profile_fields()) {
       // A key without effect would only multiply the candidates.

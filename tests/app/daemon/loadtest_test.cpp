@@ -61,6 +61,32 @@ TEST(Loadtest, NeedsConsentBesideRealWorkAndLeavesThatAlone) {
   }
 }
 
+TEST(Loadtest, ACopyOfAClusterKeepsItsQueuesAndStaysApartFromRealWork) {
+  const std::string cluster = tessera({"generate", "cluster", "--racks", "2", "--trays", "4",
+                                       "--queues", "2", "--preemption"})
+                                  .out;
+  for (const bool has_real_work : {false, true}) {
+    RunningServer server;
+    ASSERT_TRUE(
+        server.start({TESSERA_BINARY, "serve", "--config", server.config, "--allow-loadtest"}));
+    if (has_real_work) server.run({"apply", "-f", "-"}, cluster + rack_job("real", 2));
+    const api::Json before = server.get("/statez")["hash"];
+    // The cluster has 32 GPUs, so two of these gangs run, and outlast the test.
+    const Answer answer = server.run(
+        {"loadtest", "-C", server.scratch.file("c.jsonl", cluster), "--speed", "100", "-o", "json",
+         "--trace",
+         server.scratch.file("t.csv",
+                             "time,runSeconds,gpus,queue\n0,999999,16,team-0\n"
+                             "0,999999,16,team-1\n1,999999,16,team-0\n2,999999,16,team-1\n")});
+    ASSERT_EQ(answer.exit, 0) << answer.err;
+    const api::Json figures = api::json_of(answer.out);
+    EXPECT_EQ(figures["submitted"], 4);
+    EXPECT_EQ(figures["admitted"], 2);
+    EXPECT_EQ(figures["waiting"], 2);
+    EXPECT_EQ(server.get("/statez")["hash"], before);
+  }
+}
+
 TEST(Loadtest, CleanupDeletesOnlyItsRun) {
   RunningServer server;
   ASSERT_TRUE(server.start());

@@ -400,6 +400,17 @@ TEST_F(Serve, AFailedEffectIsRepeatedBeforeTheNextOfItsGang) {
   EXPECT_EQ(end(SIGTERM), 0) << log;
 }
 
+TEST_F(Serve, AnExplanationNamesAnEffectThatNobodyHasTaken) {
+  configure("", "effects: {url: 'http://" + host + ":7273/'}\n");
+  fill();
+  ASSERT_TRUE(await_line("effect"));
+  for (const char* verb : {"explain", "describe"}) {
+    EXPECT_THAT(run({verb, "job/a"}).out,
+                testing::ContainsRegex("not acknowledged the effect admit .*last error was: ."));
+    EXPECT_THAT(run({verb, "job/big"}).out, testing::Not(HasSubstr("acknowledged")));
+  }
+}
+
 TEST_F(Serve, AnAdmitThatIsRejectedForGoodIsNotRepeatedAndEvictsItsGang) {
   Receiver receiver;
   receiver.first = {422, "", "text/plain", {{"Tessera-Retry", "never"}}};

@@ -140,6 +140,28 @@ TEST(Race, AConstraintHoldsOnBothKindsOfSamples) {
   EXPECT_FALSE(alone.run(figures(0)).has_best);
 }
 
+TEST(Race, ALeaderThatBreaksAConstraintLaterDropsNobody) {
+  MadeUpRace made(2);
+  const RaceResult result = made.run([](std::int64_t number, std::size_t sample) {
+    return number == 1 ? made_up(0, sample < 4 ? 0.8 : 0.5) : made_up(number == 2 ? 4000 : 9000);
+  });
+  ASSERT_TRUE(result.recommended());
+  EXPECT_EQ(result.candidates[0].profile->batch, 2);
+  EXPECT_EQ(result.candidates[0].objective.samples, 6U);
+}
+
+TEST(Race, ThePeerRunsOnlyOnTheHeldBackSamplesAndCannotWin) {
+  MadeUpRace made(1);
+  made.plan.peer.emplace().batch = 7;
+  const RaceResult result = made.run([](std::int64_t number, std::size_t sample) {
+    EXPECT_TRUE(number != 7 || sample >= 6);
+    return made_up(number == 7 ? 100 : number == 1 ? 1100 : 3100);
+  });
+  EXPECT_EQ(result.candidates.size(), 1U);
+  EXPECT_NEAR(result.baseline_to_peer.value().change(), 3, 1e-9);
+  EXPECT_NEAR(result.best_to_peer.value().change(), 1, 1e-9);
+}
+
 TEST(Race, OfEqualsTheOneWithTheFewestChangesWins) {
   MadeUpRace made(2);
   made.plan.candidates[0].index_max_keys = 1;

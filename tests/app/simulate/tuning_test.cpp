@@ -226,9 +226,41 @@ TEST_F(Tuning, TuneWritesAPlantedGainAndNothingElse) {
   EXPECT_THAT(read_file(scratch.path("tuned.yaml")),
               HasSubstr(found["traceHash"].get<std::string>()));
   const Words run = {"simulate", "-C", cluster, "--mix", mix, "--gangs", "100"};
-  EXPECT_EQ(json_answer(with(run, {"--config", scratch.path("tuned.yaml"), "--profile",
-                                   "tuned"}))["decisionHash"],
+  EXPECT_EQ(json_answer(with(run, {"--config", scratch.path("tuned.yaml")}))["decisionHash"],
             json_answer(run)["decisionHash"]);
+}
+
+TEST_F(Tuning, TheBaselineIsTheProfileInUseAndAShortTraceIsNamed) {
+  const std::string config = scratch.file(
+      "own.yaml",
+      "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\nprofileRules: [{profile: general}]");
+  const Words words = {"tune",
+                       "-C",
+                       cluster,
+                       "--mix",
+                       mix,
+                       "--gangs",
+                       "10",
+                       "--runs",
+                       "2",
+                       "--config",
+                       config,
+                       "--out",
+                       scratch.path("t.yaml")};
+  const Tree answer = json_answer(words);
+  EXPECT_EQ(answer["kueue"]["baseline"]["profile"], "general");
+  EXPECT_EQ(answer["kueue"]["baseline"]["baseline"], "kueue-0.19");
+  EXPECT_EQ(answer["gangs"], 120);
+  EXPECT_GT(answer["gangsNeeded"], 1000);
+  EXPECT_THAT(tessera(words).out, HasSubstr("too short"));
+}
+
+TEST_F(Tuning, WithoutANumberOfGangsAMixFillsALargeCluster) {
+  const std::string large =
+      scratch.file("l.jsonl", tessera({"generate", "cluster", "--racks", "100"}).out);
+  const Tree run = json_answer({"simulate", "-C", large, "--mix",
+                                scratch.file("one.yaml", "classes: [{gpus: 1, run: {mean: 1h}}]")});
+  EXPECT_GT(run["gpuUseLoaded"], 0.7);
 }
 
 TEST_F(Tuning, ShardsGiveTheAnswerOfOneProcessAndOnlyFittingResultsAreReused) {

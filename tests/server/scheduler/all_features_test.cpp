@@ -396,6 +396,26 @@ TEST(AllFeatures, HoldTogetherWithAWaitForRacks) {
   });
 }
 
+constexpr const char* kSpreads =
+    "algorithm: {required: MostFreeCapacity, preferred: MostFreeCapacity, unconstrained: "
+    "MostFreeCapacity}";
+
+TEST(AllFeatures, HoldTogetherIfOneQueueHasItsOwnProfile) {
+  const auto add_rule = [](Story& story) {
+    prefer_racks(story);
+    story.own_queues = "q1";
+    story.own_profile = kSpreads;
+  };
+  check_random_stories(150, [&](Story& story) {
+    add_rule(story);
+    return story.simulate();
+  });
+  check_random_stories(30, [&](Story& story) {
+    add_rule(story);
+    return serve_story(story, 20'000, 7);
+  });
+}
+
 /// Returns the events of the first `jobs` jobs by their time. The order within one instant does not
 /// count.
 std::set<std::pair<int, std::string>> decisions_in(const StoryLog& log, std::size_t jobs) {
@@ -404,6 +424,24 @@ std::set<std::pair<int, std::string>> decisions_in(const StoryLog& log, std::siz
     if (each.job < jobs) all.emplace(each.at, text_of({each}) + testing::PrintToString(each.nodes));
   }
   return all;
+}
+
+TEST(AllFeatures, ARuleForEachQueueDecidesAsItsProfileDoesForAll) {
+  int changed = 0;
+  for (unsigned seed = 0; seed < soaked(600U, 60U); ++seed) {
+    SCOPED_TRACE(seed);
+    Story plain = random_story(seed);
+    for (StoryJob& job : plain.jobs)
+      job.prefers_rack = job.least == 0 && !job.in_rack && !plain.is_kai;
+    Story by_rule = plain, for_all = plain;
+    by_rule.own_queues = "q*";
+    by_rule.own_profile = std::string(kSpreads) + ", localityWait: 50s";
+    for_all.profile += ", " + by_rule.own_profile;
+    const auto expected = decisions_in(for_all.simulate(), SIZE_MAX);
+    EXPECT_EQ(decisions_in(by_rule.simulate(), SIZE_MAX), expected);
+    changed += decisions_in(plain.simulate(), SIZE_MAX) == expected ? 0 : 1;
+  }
+  EXPECT_GT(changed, 30);
 }
 
 void expect_no_effect_of_the_lab(const Story& story) {

@@ -1,13 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "app/client/open_loop.h"
+#include "app/loadtest/open_loop.h"
 
 #include <algorithm>
 #include <cmath>
 #include <numeric>
 
+#include "app/loadtest/load_objects.h"
 #include "app/simulate/figure_text.h"
 
 namespace tessera::app {
+
+namespace {
+
+/// The gangs of a trace that arrive within this time share a request.
+constexpr std::int64_t kBatchOfTrace = kNano / 200;
+
+}  // namespace
+
+std::int64_t LoadPlan::batch_end(std::int64_t first, std::int64_t now) const {
+  if (times.empty()) return first + batch;
+  return std::clamp<std::int64_t>(gangs_before(std::max(now, planned(first) + kBatchOfTrace)),
+                                  first + 1, first + static_cast<std::int64_t>(kMostInBatch));
+}
+
+double LoadPlan::batch_seconds() const {
+  return times.empty() ? static_cast<double>(batch - 1) / rate : seconds(kBatchOfTrace);
+}
 
 double LoadPlan::rate_at(std::int64_t time) const {
   if (!ramps() || time <= warmup) return rate;
@@ -15,6 +33,7 @@ double LoadPlan::rate_at(std::int64_t time) const {
 }
 
 std::int64_t LoadPlan::planned(std::int64_t gang) const {
+  if (!times.empty()) return times[std::min(static_cast<std::size_t>(gang), times.size() - 1)];
   const double in_ramp = static_cast<double>(gang) - rate * seconds(warmup);
   if (!ramps() || in_ramp <= 0) return std::llround(static_cast<double>(gang) * kNano / rate);
   const double slope = (final_rate - rate) / seconds(duration);
@@ -23,6 +42,7 @@ std::int64_t LoadPlan::planned(std::int64_t gang) const {
 }
 
 std::int64_t LoadPlan::gangs_before(std::int64_t time) const {
+  if (!times.empty()) return std::ranges::lower_bound(times, time) - times.begin();
   constexpr double kRoundingError = 1e-6;
   const double added = (rate_at(time) - rate) * seconds(time - warmup) / 2;
   return std::llround(std::ceil(seconds(time) * rate + added - kRoundingError));
@@ -36,8 +56,7 @@ OpenLoop::OpenLoop(const LoadPlan& plan)
     : plan_(plan),
       first_counted_(plan.gangs_before(plan.warmup)),
       end_(plan.gangs_before(plan.warmup + plan.duration)) {
-  constexpr std::int64_t kMostPeriods = 300;
-  figures_.period = kNano * (1 + plan.duration / kNano / kMostPeriods);
+  figures_.period = period_of(plan.duration);
   constexpr std::size_t kSteps = 10;
   if (plan.ramps()) figures_.steps.resize(kSteps);
 }
@@ -48,11 +67,19 @@ LoadFigures::Step& OpenLoop::step_of(std::int64_t gang) {
   return figures_.steps[static_cast<std::size_t>(std::clamp<std::int64_t>(step, 0, steps - 1))];
 }
 
+std::pair<std::int64_t, std::int64_t> OpenLoop::take_batch(std::int64_t now) {
+  const std::lock_guard<std::mutex> lock(counting_);
+  const std::int64_t first = std::exchange(next_, std::min(end_, plan_.batch_end(next_, now)));
+  return {first, next_};
+}
+
 void OpenLoop::drive(const Connection& connection) {
   constexpr std::int64_t kDropAfter = 10 * kNano, kLate = kNano / 100;
-  for (std::int64_t first = 0; (first = next_.fetch_add(plan_.batch)) < end_;) {
-    const std::int64_t end = std::min(end_, first + plan_.batch);
-    const std::int64_t due = plan_.planned(end - 1), free = connection.now();
+  while (true) {
+    const std::int64_t free = connection.now();
+    const auto [first, end] = take_batch(free);
+    if (first == end) return;
+    const std::int64_t due = plan_.planned(end - 1);
     if (!connection.wait_until(due)) return;
     const std::int64_t sent = connection.now();
     const bool drops = sent - due > kDropAfter;

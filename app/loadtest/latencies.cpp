@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "app/client/latencies.h"
+#include "app/loadtest/latencies.h"
 
 #include <algorithm>
 #include <boost/histogram/axis/regular.hpp>

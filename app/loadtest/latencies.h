@@ -8,6 +8,12 @@
 
 namespace tessera::app {
 
+/// Returns the length of each point of a plot over that duration: a second, or a few.
+inline std::int64_t period_of(std::int64_t duration) {
+  constexpr std::int64_t kSecond = 1'000'000'000, kMostPeriods = 300;
+  return kSecond * (1 + duration / kSecond / kMostPeriods);
+}
+
 class Latencies {
  public:
   Latencies();

@@ -6,14 +6,14 @@
 // Reads no clock: times are nanoseconds since the start of the warm-up.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <mutex>
 #include <vector>
 
-#include "app/client/latencies.h"
+#include "app/loadtest/gang_meter.h"
+#include "app/loadtest/latencies.h"
 
 namespace tessera::app {
 
@@ -23,7 +23,14 @@ struct LoadPlan {
   std::int64_t batch = 1;  // a batch is sent when its last gang is due
   /// If it is above `rate`, the rate rises evenly to it between the warm-up and the end.
   double final_rate = 0;
+  /// These are the ascending times of a trace. They take the place of the rates and of `batch`.
+  std::vector<std::int64_t> times = {};
 
+  /// Returns the end of the batch that begins with that gang. One of a trace also takes all gangs
+  /// that are due by `now`.
+  std::int64_t batch_end(std::int64_t first, std::int64_t now) const;
+  /// Returns how long the first gang of a batch waits for the last, in seconds.
+  double batch_seconds() const;
   bool ramps() const { return final_rate > rate; }
   double rate_at(std::int64_t time) const;
   std::int64_t planned(std::int64_t gang) const;
@@ -47,7 +54,6 @@ struct LoadFigures {
   };
 
   std::int64_t submitted = 0, failed = 0, dropped = 0;
-  std::int64_t admitted = 0;                   // when they were deleted
   std::map<int, std::int64_t> failed_by_code;  // 0: no answer came
   std::int64_t sent_late = 0;                  // although a connection was free
   Latencies durable, service;
@@ -55,6 +61,7 @@ struct LoadFigures {
   std::vector<Period> periods;
   std::vector<Step> steps;  // empty without a ramp
   std::int64_t span = 0;    // from the end of the warm-up to the last answer or planned time
+  SchedulingFigures scheduling;
 
   std::int64_t offered() const { return submitted + failed + dropped; }
   double gangs_per_second() const;
@@ -70,6 +77,7 @@ class OpenLoop {
     std::function<std::vector<int>(std::int64_t first, std::int64_t count)> send;
   };
 
+  /// The plan outlives this.
   explicit OpenLoop(const LoadPlan& plan);
 
   /// Sends batches until none is left. Each connection calls it in a thread of its own.
@@ -78,13 +86,15 @@ class OpenLoop {
   LoadFigures take_figures() { return std::move(figures_); }
 
  private:
+  /// Returns the first gang of the next batch, and its end.
+  std::pair<std::int64_t, std::int64_t> take_batch(std::int64_t now);
   void count(std::int64_t gang, int code, std::int64_t sent, std::int64_t answered);
   LoadFigures::Step& step_of(std::int64_t gang);
 
-  const LoadPlan plan_;
+  const LoadPlan& plan_;
   const std::int64_t first_counted_, end_;
-  std::atomic<std::int64_t> next_ = 0;
   std::mutex counting_;
+  std::int64_t next_ = 0;
   LoadFigures figures_;
 };
 

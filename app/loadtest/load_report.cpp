@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "app/client/load_report.h"
+#include "app/loadtest/load_report.h"
 
-#include <array>
 #include <cmath>
 #include <nlohmann/json.hpp>
 #include <numeric>
 #include <sstream>
 
+#include "app/loadtest/scheduling_report.h"
 #include "app/simulate/figure_text.h"
+#include "app/simulate/simulation_report.h"
 #include "output/json/json_text.h"
 
 namespace tessera::app {
@@ -16,16 +17,9 @@ namespace {
 using LoadTree = nlohmann::ordered_json;
 constexpr auto kRightAligned = output::Table::Align::kRight;
 constexpr double kMilliseconds = 1000;
-constexpr std::array<std::pair<const char*, double>, 4> kShownRanks = {
-    {{"p50", 50}, {"p95", 95}, {"p99", 99}, {"max", 100}}};
 
 LoadTree or_null(const std::optional<double>& value) {
   return value ? LoadTree(*value) : LoadTree();
-}
-
-std::string latency_text(const std::optional<double>& value) {
-  if (!value) return {};
-  return *value < 1 ? fixed(kMilliseconds * *value, 1) + " ms" : fixed(*value, 2) + " s";
 }
 
 std::string short_number(double value) {
@@ -35,21 +29,15 @@ std::string short_number(double value) {
 }
 
 output::Table add_latencies(const LoadFigures& figures, LoadTree& json) {
-  output::Table table({{"LATENCY"},
+  output::Table table({{"TIME UNTIL STORED"},
                        {"p50", kRightAligned},
                        {"p95", kRightAligned},
                        {"p99", kRightAligned},
                        {"MAX", kRightAligned}});
-  const auto add = [&](const char* key, const char* label, const Latencies& latencies) {
-    std::vector<std::string> cells{label};
-    for (const auto& [name, rank] : kShownRanks) {
-      json[key][name] = or_null(latencies.percentile(rank));
-      cells.push_back(latency_text(latencies.percentile(rank)));
-    }
-    table.add(std::move(cells));
-  };
-  add("submitToDurableSeconds", "from the planned time", figures.durable);
-  add("serviceSeconds", "from sending", figures.service);
+  table.add(add_percentiles(figures.durable, {"submission, from the planned time"},
+                            json["submitToDurableSeconds"]));
+  table.add(add_percentiles(figures.service, {"submission, from sending"}, json["serviceSeconds"]));
+  table.add(add_percentiles(figures.scheduling.ends, {"end"}, json["endToDurableSeconds"]));
   return table;
 }
 
@@ -67,13 +55,9 @@ output::Table add_ramp(const LoadPlan& plan, const LoadFigures& figures, LoadTre
     const double rate = plan.rate_at(plan.warmup + plan.duration * (2 * i + 1) / (2 * steps));
     LoadTree& entry = json["ramp"].emplace_back(
         LoadTree{{"rate", rate}, {"offered", step.offered}, {"submitted", step.submitted}});
-    std::vector<std::string> cells{fixed(rate, 1), with_commas(step.offered),
-                                   with_commas(step.submitted)};
-    for (const auto& [name, rank] : kShownRanks) {
-      entry["submitToDurableSeconds"][name] = or_null(step.durable.percentile(rank));
-      cells.push_back(latency_text(step.durable.percentile(rank)));
-    }
-    table.add(std::move(cells));
+    table.add(add_percentiles(
+        step.durable, {fixed(rate, 1), with_commas(step.offered), with_commas(step.submitted)},
+        entry["submitToDurableSeconds"]));
   }
   return table;
 }
@@ -89,6 +73,14 @@ output::Table add_thresholds(const std::vector<Threshold>& thresholds, const Loa
   for (const Threshold& each : thresholds) {
     LoadTree& entry = list.emplace_back(LoadTree{{"metric", each.metric}});
     if (each.percentile) entry["percentile"] = *each.percentile;
+    std::string where;
+    if (each.size_class) {
+      entry["where"]["gpus"] = kSizeNames[*each.size_class];
+      where = std::string(" of ") + kSizeNames[*each.size_class] + " GPUs";
+    } else if (each.priority) {
+      entry["where"]["priority"] = *each.priority;
+      where = " of priority " + std::to_string(*each.priority);
+    }
     if (each.min) entry["min"] = *each.min;
     if (each.max) entry["max"] = *each.max;
     entry["value"] = or_null(each.value(figures));
@@ -96,7 +88,7 @@ output::Table add_thresholds(const std::vector<Threshold>& thresholds, const Loa
     const auto shown = [&](const std::optional<double>& value) {
       return each.percentile || !value ? latency_text(value) : short_number(*value);
     };
-    table.add({each.metric + (each.percentile ? " p" + short_number(*each.percentile) : ""),
+    table.add({each.metric + (each.percentile ? " p" + short_number(*each.percentile) : "") + where,
                shown(each.min), shown(each.max), shown(each.value(figures)),
                each.holds(figures) ? "holds" : "missed"});
   }
@@ -128,7 +120,7 @@ std::vector<output::Plot> load_plots(const LoadRecord& record, const LoadFigures
     const LoadFigures::Period& period = figures.periods[static_cast<std::size_t>(i)];
     const std::int64_t begin = i * figures.period;
     const double at = seconds(begin);
-    if (begin < record.plan.duration)
+    if (begin < record.plan.duration && record.plan.times.empty())
       rate.series[1].points.emplace_back(
           at, record.plan.rate_at(
                   record.plan.warmup +
@@ -149,9 +141,10 @@ std::vector<std::string> load_warnings(const LoadPlan& plan, const LoadFigures& 
   constexpr int kTooManyRequests = 429;
   if (figures.dropped > 0)
     out.emplace_back("the rate was not reached: " + with_commas(figures.dropped) + " of " +
-                     grouped(figures.offered(), "gang", "gangs") +
-                     " could not be sent. Lower --rate" +
-                     (plan.batch > 1 ? "" : ", or use --batch"));
+                     grouped(figures.offered(), "gang", "gangs") + " could not be sent. Lower " +
+                     (!plan.times.empty() ? "--speed"
+                      : plan.batch > 1    ? "--rate"
+                                          : "--rate, or use --batch"));
   if (figures.sent_late > figures.offered() / 100)
     out.emplace_back(
         "the client fell behind: it sent " + grouped(figures.sent_late, "gang", "gangs") +
@@ -159,9 +152,6 @@ std::vector<std::string> load_warnings(const LoadPlan& plan, const LoadFigures& 
   if (figures.failed_by_code.contains(kTooManyRequests))
     out.emplace_back(
         "the server refused requests with 429: raise --batch, or server.limits.requestsPerSecond");
-  if (figures.admitted < figures.submitted)
-    out.emplace_back(grouped(figures.submitted - figures.admitted, "gang was", "gangs were") +
-                     " not admitted within --hold: if the test's racks were full, raise --racks");
   return out;
 }
 
@@ -171,14 +161,13 @@ std::string load_answer(const LoadRecord& record, const LoadFigures& figures,
   if (figures.submitted == 0) return "The server accepted no gang.";
   const auto missed = std::count_if(thresholds.begin(), thresholds.end(),
                                     [&](const Threshold& each) { return !each.holds(figures); });
-  const std::int64_t lost = figures.offered() - figures.submitted;
-  const double rate = figures.gangs_per_second();
-  return "On " + grouped(record.nodes, "node", "nodes") + ", the server accepted " +
+  const double rate = figures.scheduling.admissions_per_second;
+  return "On " + grouped(record.nodes, "node", "nodes") + ", the server admitted " +
          (rate < kRank ? fixed(rate, 1) : with_commas(std::llround(rate))) +
-         " gangs per second, and had stored 99 % of them after " +
-         latency_text(figures.durable.percentile(kRank)) +
-         (lost > 0 ? "; " + grouped(lost, "gang", "gangs") + " failed or could not be sent" : "") +
-         (missed > 0 ? "; it missed " + grouped(missed, "threshold", "thresholds") : "") + ".";
+         " gangs per second, and 99 % of the gangs waited at most " +
+         latency_text(figures.scheduling.all.seconds.percentile(kRank)) +
+         (missed > 0 ? "; it missed " + grouped(missed, "threshold", "thresholds") : "") + ". " +
+         limit_text(record.plan, figures);
 }
 
 }  // namespace
@@ -191,7 +180,7 @@ output::Report load_report(const LoadRecord& record, const LoadFigures& figures,
                 {"nodes", record.nodes},
                 {"offered", figures.offered()},
                 {"submitted", figures.submitted},
-                {"admitted", figures.admitted},
+                {"admitted", figures.scheduling.admitted},
                 {"failed", figures.failed},
                 {"dropped", figures.dropped},
                 {"failedByCode", LoadTree::object()},
@@ -205,9 +194,12 @@ output::Report load_report(const LoadRecord& record, const LoadFigures& figures,
   }
   if (record.interrupted) json["interrupted"] = true;
   const LoadPlan& plan = record.plan;
-  const std::string planned = plan.ramps() ? " gangs/s in a ramp from " + short_number(plan.rate) +
-                                                 " to " + short_number(plan.final_rate)
-                                           : " of " + short_number(plan.rate) + " gangs/s";
+  if (record.speed > 0) json["speed"] = record.speed;
+  const std::string planned =
+      record.speed > 0 ? " gangs/s at the speed " + short_number(record.speed)
+      : plan.ramps()   ? " gangs/s in a ramp from " + short_number(plan.rate) + " to " +
+                           short_number(plan.final_rate)
+                     : " of " + short_number(plan.rate) + " gangs/s";
   output::Report out{"Load test", {}, load_plots(record, figures)};
   out.parts.emplace_back("run " + record.run + ": " + grouped(record.nodes, "node", "nodes") +
                          ", " + fixed(figures.gangs_per_second(), 1) + planned + " for " +
@@ -215,9 +207,10 @@ output::Report load_report(const LoadRecord& record, const LoadFigures& figures,
                          fixed(record.client_cores, 2) + " cores");
   out.parts.emplace_back(
       with_commas(figures.offered()) + " offered: " + with_commas(figures.submitted) +
-      " submitted (" + with_commas(figures.admitted) + " admitted), " +
+      " submitted (" + with_commas(figures.scheduling.admitted) + " admitted), " +
       with_commas(figures.failed) + " failed" + (codes.empty() ? "" : " (" + joined(codes) + ")") +
       ", " + with_commas(figures.dropped) + " dropped");
+  add_scheduling(plan, figures, out, json);
   out.parts.emplace_back(add_latencies(figures, json));
   if (plan.ramps())
     out.parts.insert(out.parts.end(), {std::string(), add_ramp(plan, figures, json)});

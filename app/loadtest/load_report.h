@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "app/client/thresholds.h"
+#include "app/loadtest/thresholds.h"
 #include "output/html/report.h"
 
 namespace tessera::app {
@@ -14,6 +14,7 @@ struct LoadRecord {
   std::string run;
   std::int64_t nodes = 0;
   LoadPlan plan = {};
+  double speed = 0;         // It is set only for a trace.
   double client_cores = 0;  // processor time of this process over the time of the load
   bool interrupted = false;
 };

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The open loop of a load test, in virtual time with one connection.
-#include "app/client/open_loop.h"
+#include "app/loadtest/open_loop.h"
 
 #include <gtest/gtest.h>
 
-#include "app/client/thresholds.h"
+#include "app/loadtest/thresholds.h"
 #include "tests/app/run_tessera.h"
 
 namespace tessera::app {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "app/client/open_loop.h"
+#include "app/loadtest/open_loop.h"
 #include "topology/text/result.h"
 
 namespace tessera::app {
@@ -15,8 +15,10 @@ struct Threshold {
   std::string metric;
   std::optional<double> percentile = {};  // of a latency
   std::optional<double> min = {}, max = {};
+  /// At most one of these narrows the time to admission down to some gangs.
+  std::optional<std::int64_t> size_class = {}, priority = {};
 
-  /// Seconds, gangs a second, or gangs. Nothing: a latency, and no gang was submitted.
+  /// Returns nothing if no gang has the figure.
   std::optional<double> value(const LoadFigures& figures) const;
   /// False without a value.
   bool holds(const LoadFigures& figures) const;
