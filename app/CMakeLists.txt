@@ -6,8 +6,8 @@ foreach(mix mixed locality llm sweep pretraining campaign)
   tessera_embed(tessera_simulate mix_${mix} ${CMAKE_SOURCE_DIR}/examples/mixes/${mix}.yaml)
 endforeach()
 
-# -Og, since the commands leave the work to the libraries. They are a library, so that tests reach their parts. The program is main.cpp and that library.
-tessera_library(tessera_app OPTIMIZE g FOLDERS console+daemon+client+loadtest+.+commands LINK tessera_server tessera_simulate CLI11::CLI11)
+# The commands leave the work to the libraries, so they are optimized for size. They are a library, so that tests reach their parts. The program is main.cpp and that library.
+tessera_library(tessera_app OPTIMIZE s FOLDERS console+daemon+client+loadtest+.+commands LINK tessera_server tessera_simulate CLI11::CLI11)
 get_target_property(sources tessera_app SOURCES)
 list(FILTER sources EXCLUDE REGEX "/main[.]cpp$")
 set_target_properties(tessera_app PROPERTIES SOURCES "${sources}")

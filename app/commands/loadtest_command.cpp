@@ -86,7 +86,7 @@ TestInput plan_fixed_rate(const LoadtestFlags& flags, LoadRecord& record, Messag
         "that has them with -C");
   const double at_once =
       std::max(plan.rate, plan.final_rate) * (seconds(hold) + 1) + static_cast<double>(plan.batch);
-  return idle_racks(state_of_server(flags.server), record.run, std::move(mix),
+  return idle_racks(state_of_server(flags.server).inventory, record.run, std::move(mix),
                     {flags.generated.racks, at_once, hold, flags.samples.seed});
 }
 

@@ -77,10 +77,10 @@ std::vector<TestInput::NodeChange> node_changes(const ingest::Loaded& input, dou
 class CopiedCluster {
  public:
   CopiedCluster(std::shared_ptr<const ingest::Loaded> input, const std::string& run,
-                TestCopies::Resources resources, double speed)
+                TestCopies::Resources resources, double speed, const config::Profile& profile)
       : input_(std::move(input)),
         racks_(input_->inventory),
-        copies_(input_->inventory, run, resources, speed),
+        copies_(input_->inventory, run, resources, speed, profile),
         speed_(speed) {
     std::unordered_map<std::string, std::int64_t> numbers;
     for (const topology::NodeRecord& each : input_->inventory.nodes) {
@@ -156,19 +156,23 @@ std::vector<std::int64_t> arrival_times(const ingest::Loaded& input, double spee
   return times;
 }
 
-TestInput cluster_copy(const core::Inventory& server, const std::string& run,
+TestInput cluster_copy(const ServerState& server, const std::string& run,
                        const std::shared_ptr<const ingest::Loaded>& input, double speed,
                        Messages& messages) {
   using enum TestCopies::Resources;
-  if (!is_empty(server)) {
-    require_same_kinds(server, input->inventory);
+  const bool is_alone = is_empty(server.inventory);
+  if (!is_alone) {
+    require_same_kinds(server.inventory, input->inventory);
     messages.note(
         "the server has objects of its own, so the test's GPUs have another resource name, and "
         "rules that count GPUs do not apply: an empty server is more exact");
   }
   note_what_is_left_out(*input, messages);
-  const auto copy =
-      std::make_shared<const CopiedCluster>(input, run, is_empty(server) ? kReal : kRenamed, speed);
+  if (speed != 1 && server.profile.backfill)
+    messages.note("the speed does not shorten the times of the backfill keys in the profile " +
+                  server.profile.name);
+  const auto copy = std::make_shared<const CopiedCluster>(input, run, is_alone ? kReal : kRenamed,
+                                                          speed, server.profile);
   return {.run = run,
           .name = copy->copies().namespace_name(),
           .nodes = std::ssize(input->inventory.nodes),

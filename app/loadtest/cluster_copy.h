@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "app/console/messages.h"
-#include "app/loadtest/test_input.h"
+#include "app/loadtest/load_objects.h"
 #include "ingest/load/loaded.h"
 
 namespace tessera::app {
@@ -14,7 +14,7 @@ namespace tessera::app {
 std::vector<std::int64_t> arrival_times(const ingest::Loaded& input, double speed);
 
 /// Throws a CommandError if the copy would change how the server places its own gangs.
-TestInput cluster_copy(const core::Inventory& server, const std::string& run,
+TestInput cluster_copy(const ServerState& server, const std::string& run,
                        const std::shared_ptr<const ingest::Loaded>& input, double speed,
                        Messages& messages);
 

@@ -97,13 +97,14 @@ std::int64_t delete_all_but_nodes(Remote& remote, const std::string& run) {
 
 }  // namespace
 
-core::Inventory state_of_server(const ServerFlags& server) {
+ServerState state_of_server(const ServerFlags& server) {
   const StateDump dump = dump_of_server(server);
-  const config::Settings settings =
+  config::Settings settings =
       config::parse_settings(dump.setup.configuration, "of the server").settings;
+  settings.named_profile = dump.setup.profile;
   ingest::Loader loader(settings);
   loader.read_text(dump.objects, "server", ingest::Role::kState);
-  return loader.finish().inventory;
+  return {loader.finish().inventory, settings.profile_with_rules()};
 }
 
 void add_cluster(Remote& remote, const TestInput& input, Progress& progress) {

@@ -10,14 +10,19 @@
 
 #include "app/console/terminal.h"
 #include "app/loadtest/test_input.h"
+#include "config/profile.h"
 #include "model/inventory.h"
 
 namespace tessera::app {
 
 inline constexpr std::size_t kMostInBatch = 4096;
 
+struct ServerState {
+  core::Inventory inventory;
+  config::Profile profile;
+};
 /// Reads what the server holds, and changes nothing.
-core::Inventory state_of_server(const ServerFlags& server);
+ServerState state_of_server(const ServerFlags& server);
 
 /// Stops early at an Interruption.
 void add_cluster(Remote& remote, const TestInput& input, Progress& progress);

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "actors/queues/gang_profile.h"
 #include "app/loadtest/test_input.h"
 #include "config/duration.h"
 #include "ingest/fields/api_names.h"
@@ -61,8 +62,12 @@ nlohmann::ordered_json preemption_json(const core::PreemptionPolicy& policy) {
 }  // namespace
 
 TestCopies::TestCopies(const core::Inventory& cluster, std::string run, Resources resources,
-                       double speed)
-    : cluster_(cluster), run_(std::move(run)), resources_(resources), speed_(speed) {
+                       double speed, config::Profile profile)
+    : cluster_(cluster),
+      run_(std::move(run)),
+      resources_(resources),
+      speed_(speed),
+      profile_(std::move(profile)) {
   placing_labels_.insert(topology::hostname_label().str());
   for (const topology::TopologySpec& each : cluster.topologies) {
     for (const topology::TopologyLevel& level : each.levels)
@@ -282,8 +287,10 @@ std::string TestCopies::workload_line(const core::Workload& gang, const std::str
   copy.preemptible = gang.preemptible;
   copy.limit = scaled(gang.limit);
   copy.checkpoint_interval = scaled(gang.checkpoint_interval);
-  copy.max_patience = scaled(gang.longest_patience());
-  copy.locality_wait = scaled(gang.locality_wait);
+  const config::Profile& own = core::profile_of(gang, profile_);
+  if (own.max_patience > 0)
+    copy.max_patience = scaled(std::min(gang.longest_patience(), own.max_patience));
+  copy.locality_wait = scaled(gang.locality_wait < 0 ? own.locality_wait : gang.locality_wait);
   copy.gang = gang.gang;
   for (solver::PodSet& pods : copy.gang.pod_sets) {
     pods.request = amounts(pods.request);

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "config/profile.h"
 #include "model/inventory.h"
 
 namespace tessera::app {
@@ -19,8 +20,10 @@ class TestCopies {
  public:
   enum class Resources : std::uint8_t { kReal, kRenamed };
 
-  /// The cluster outlives this. Limits and checkpoint intervals are divided by `speed`.
-  TestCopies(const core::Inventory& cluster, std::string run, Resources resources, double speed);
+  /// The cluster outlives this. The times of a gang are divided by `speed`, and so are its patience
+  /// and its wait for racks under `profile`.
+  TestCopies(const core::Inventory& cluster, std::string run, Resources resources, double speed,
+             config::Profile profile);
 
   std::string own_name(std::string_view name) const;
   std::string namespace_name() const { return "loadtest-" + run_; }
@@ -49,6 +52,7 @@ class TestCopies {
   std::string run_;
   Resources resources_;
   double speed_;
+  config::Profile profile_;
   std::set<std::string, std::less<>> placing_labels_;
   std::map<std::string, int> local_queues_by_name_;
 };

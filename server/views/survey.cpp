@@ -141,28 +141,40 @@ struct Survey::Planned {
   }
 
   /// Plans all waiting gangs. The last plan stays if it has the answer for those asked about.
-  void plan_all(const std::set<std::size_t>& asked = {}) {
+  void plan_all(const std::set<std::size_t>& asked) {
     if (has_answers(asked)) return;
+    // Gangs of one shape share their search and its result, so all or none of them must search.
+    const auto likeness = [](const core::WorkloadState& gang) {
+      return std::pair(std::string_view(gang.cluster_queue), gang.workload->total_gpus());
+    };
+    std::set<std::pair<std::string_view, std::int64_t>> searching;
+    for (const auto& [position, gang] : waiting) {
+      if (asked.contains(position) || affects_others(*gang)) searching.insert(likeness(*gang));
+    }
+    const bool needs_all = engine.profile().rounds == config::Rounds::kKueue;
     sparing.clear();
     for (const auto& [position, gang] : waiting) {
-      if (engine.profile().rounds != config::Rounds::kKueue && !asked.contains(position) &&
-          !affects_others(*gang))
-        sparing.insert(position);
+      if (!needs_all && !searching.contains(likeness(*gang))) sparing.insert(position);
     }
     plan(backlog());
     has_all = true;
   }
 
+  /// Plans all waiting gangs, and searches for those whose reason says that they have victims.
+  void plan_for_reasons() {
+    std::set<std::size_t> asked;
+    for (const auto& [position, gang] : waiting) {
+      if (gang->reason == core::Reason::kPatience || gang->reason == core::Reason::kLocality)
+        asked.insert(position);
+    }
+    plan_all(asked);
+  }
+
   void plan_one(std::size_t asked) {
     if (has_answers({asked})) return;
-    if (!engine.stands_alone(asked)) return plan_all({asked});
-    std::vector<std::size_t> positions{asked};
-    for (const auto& [position, gang] : waiting) {
-      if (position != asked && affects_others(*gang)) positions.push_back(position);
-    }
-    if (!may_reserve()) positions.resize(1);
+    if (!engine.stands_alone(asked) || may_reserve()) return plan_all({asked});
     sparing.clear();
-    plan(positions);
+    plan({asked});
   }
 
   bool has_answers(const std::set<std::size_t>& asked) const {
@@ -191,10 +203,6 @@ struct Survey::Planned {
     const bool never_fits = decision.outcome == core::Outcome::kNever;
     const bool is_unevaluated = gang.reason == core::Reason::kNone && !never_fits;
     if (is_unevaluated || contradicts(decision, gang)) return std::nullopt;
-    const bool needs_search =
-        gang.reason == core::Reason::kPatience || gang.reason == core::Reason::kLocality;
-    if (needs_search && !never_fits && sparing.contains(decision.workload))
-      return Summary{gang.reason, false};
     return Summary{decision.reason, never_fits};
   }
 
@@ -362,7 +370,7 @@ Summaries Survey::summarize(const std::set<std::string>& keys) {
 Summaries Survey::reasons() {
   Summaries out;
   if (planned_->waiting.empty()) return out;
-  planned_->plan_all();
+  planned_->plan_for_reasons();
   for (const core::Decision& decision : planned_->decisions) {
     if (const auto summary = planned_->summary_of(decision))
       out.emplace(planned_->engine.workload(decision.workload).key(), *summary);
@@ -371,7 +379,7 @@ Summaries Survey::reasons() {
 }
 
 QueuePositions Survey::positions() {
-  planned_->plan_all();
+  planned_->plan_for_reasons();
   const std::vector<std::size_t> waiting = planned_->backlog();
   const std::vector<core::QueuePosition> all = planned_->engine.positions(waiting);
   QueuePositions out;

@@ -126,7 +126,7 @@ TEST_F(Pretraining, TuneFindsGeneral) {
   EXPECT_THAT(answer.out, testing::StartsWith("general is recommended")) << answer.err;
   EXPECT_THAT(answer.out, HasSubstr("cost       quota does not protect smaller gangs"));
   EXPECT_THAT(read_file(scratch.path("tuned.yaml")),
-              testing::EndsWith("- name: tuned\n  extends: general\n"));
+              HasSubstr("- name: tuned\n  extends: general\nprofileRules:"));
 }
 
 TEST_F(Pretraining, FaultsOfAMixNameTheirField) {

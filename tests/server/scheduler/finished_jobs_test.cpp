@@ -89,11 +89,13 @@ TEST_F(JobEnds, ASmallStoreDeletesTheOldestAndRefusesNothing) {
   const auto name = [](int number) { return "j" + std::to_string(number); };
   const api::WriteBounds bounds{10'000, scheduler->objects().bytes() + 60'000};
   for (int i = 0; i < kJobs; ++i) {
-    ASSERT_TRUE(
-        scheduler->write(*api::writes_of(job_yaml(name(i), 1), {}), now += kSecond, bounds)[0])
-        << i;
+    const auto answer =
+        scheduler->write(*api::writes_of(job_yaml(name(i), 1), {}), now += kSecond, bounds)[0];
+    ASSERT_TRUE(answer) << i << ": " << answer.error().message;
     settle();
     finish(name(i));
+    for (const server::LifeEvent& each : std::exchange(events, {}))
+      scheduler->acknowledge(each.id, now);
   }
   int first_kept = 0;
   while (!has(name(first_kept))) ++first_kept;
