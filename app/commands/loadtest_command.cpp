@@ -136,8 +136,8 @@ TestInput plan_trace(const LoadtestFlags& flags, LoadRecord& record, Messages& m
 }
 
 /// Leaves its nodes and queues on the server.
-LoadFigures measure(const LoadtestFlags& flags, Remote& remote, const TestInput& input,
-                    LoadRecord& record, const Messages& messages) {
+LoadResult measure(const LoadtestFlags& flags, Remote& remote, const TestInput& input,
+                   LoadRecord& record, const Messages& messages) {
   const bool shown = messages.volume() != Volume::kQuiet;
   {
     Progress progress("adding " + grouped(input.nodes, "node", "nodes"), shown);
@@ -146,10 +146,10 @@ LoadFigures measure(const LoadtestFlags& flags, Remote& remote, const TestInput&
   Progress progress("offering gangs", shown);
   const std::clock_t used = std::clock();
   const std::int64_t began = steady_nanoseconds();
-  LoadFigures figures = offer_load(remote, input, record.plan, flags.connections, progress);
+  LoadResult result = offer_load(remote, input, record.plan, flags.connections, progress);
   record.client_cores = static_cast<double>(std::clock() - used) / CLOCKS_PER_SEC /
                         seconds(steady_nanoseconds() - began);
-  return figures;
+  return result;
 }
 
 void remove_run(Remote& remote, const TestInput& input, Messages& messages, ExitCode& exit) {
@@ -195,11 +195,17 @@ int loadtest(const LoadtestFlags& flags) {
                 record.run);
   const Interruption interruption;
   std::optional<LoadFigures> figures;
+  std::optional<CommandError> fault;
   try {
-    figures = measure(flags, remote, input, record, messages);
+    LoadResult result = measure(flags, remote, input, record, messages);
+    figures = std::move(result.figures);
+    fault = result.fault;
   } catch (const CommandError& error) {
-    messages.error(error.what());
-    exit.add(error.exit());
+    fault = error;
+  }
+  if (fault) {
+    messages.error(fault->what());
+    exit.add(fault->exit());
   }
   if (figures) {
     record.interrupted = Interruption::came();

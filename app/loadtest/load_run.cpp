@@ -42,7 +42,7 @@ class LoadRun {
         node_changes_(input.node_changes) {}
   ~LoadRun() { ends_ = true; }
 
-  LoadFigures run(int connections, Progress& progress) {
+  LoadResult run(int connections, Progress& progress) {
     constexpr int kPauseMilliseconds = 5;
     for (int i = 0; i < connections; ++i) clients_.emplace_back(remote_.target());
     change_due_nodes(0);
@@ -63,20 +63,30 @@ class LoadRun {
     figures.scheduling = meter_.finish(now());
     const std::vector<std::int64_t> remaining = meter_.remaining();
     lock.unlock();
-    delete_gangs(remote_, input_, remaining);
-    return figures;
+    write([&] { delete_gangs(remote_, input_, remaining); });
+    return {std::move(figures), fault_};
   }
 
  private:
   std::int64_t now() const { return steady_nanoseconds() - began_; }
   std::int64_t planned_end() const { return plan_.warmup + plan_.duration; }
 
+  /// A fault ends the test, which still has its figures.
+  void write(const std::function<void()>& requests) {
+    try {
+      if (!fault_) requests();
+    } catch (const CommandError& error) {
+      fault_ = error;
+      ends_ = true;
+    }
+  }
+
   bool goes_on() {
     constexpr std::int64_t kLongestSilence = 10 * kNano;
     const auto sends = [](const std::future<void>& sender) {
       return sender.wait_for(std::chrono::seconds(0)) != std::future_status::ready;
     };
-    if (Interruption::came()) return false;
+    if (fault_ || Interruption::came()) return false;
     if (std::ranges::any_of(senders_, sends)) last_sent_ = now();
     const std::lock_guard lock(metering_);
     return std::ranges::any_of(senders_, sends) ||
@@ -132,7 +142,7 @@ class LoadRun {
     std::vector<std::int64_t> gangs;
     gangs.reserve(ended.size());
     for (const GangMeter::End& each : ended) gangs.push_back(each.gang);
-    delete_gangs(remote_, input_, gangs);
+    write([&] { delete_gangs(remote_, input_, gangs); });
     lock.lock();
     for (const GangMeter::End& each : ended) meter_.note_deletion(each, now());
   }
@@ -141,7 +151,7 @@ class LoadRun {
     const auto due = static_cast<std::size_t>(
         std::ranges::upper_bound(node_changes_, time, {}, &TestInput::NodeChange::time) -
         node_changes_.begin());
-    change_nodes(remote_, input_, node_changes_.first(due));
+    write([&] { change_nodes(remote_, input_, node_changes_.first(due)); });
     node_changes_ = node_changes_.subspan(due);
   }
 
@@ -153,6 +163,7 @@ class LoadRun {
   GangMeter meter_;
   std::span<const TestInput::NodeChange> node_changes_;  // These are still to come.
   std::int64_t began_ = 0, last_sent_ = 0;
+  std::optional<CommandError> fault_;
   std::atomic<bool> ends_ = false;
   std::deque<http::Client> clients_;
   // These come last, since they use the others until they are destroyed.
@@ -162,8 +173,8 @@ class LoadRun {
 
 }  // namespace
 
-LoadFigures offer_load(Remote& remote, const TestInput& input, const LoadPlan& plan,
-                       int connections, Progress& progress) {
+LoadResult offer_load(Remote& remote, const TestInput& input, const LoadPlan& plan, int connections,
+                      Progress& progress) {
   return LoadRun(remote, input, plan).run(connections, progress);
 }
 

@@ -5,14 +5,22 @@
 // gangs and changes nodes. It ends early at an Interruption.
 #pragma once
 
+#include <optional>
+
+#include "app/console/command_error.h"
 #include "app/loadtest/load_objects.h"
 #include "app/loadtest/open_loop.h"
 
 namespace tessera::app {
 
-/// After the last gang of a trace, it goes on while gangs wait, for at most as long again. It
-/// leaves no gang on the server, or throws a CommandError.
-LoadFigures offer_load(Remote& remote, const TestInput& input, const LoadPlan& plan,
-                       int connections, Progress& progress);
+struct LoadResult {
+  LoadFigures figures;
+  std::optional<CommandError> fault;  // The server failed to end a gang or to change a node.
+};
+
+/// After the last gang of a trace, it goes on while gangs wait, for at most as long again. Without
+/// a fault, it leaves no gang on the server.
+LoadResult offer_load(Remote& remote, const TestInput& input, const LoadPlan& plan, int connections,
+                      Progress& progress);
 
 }  // namespace tessera::app

@@ -102,7 +102,7 @@ class Files(ManualCase):
     def test_generated_input_is_simulated_and_tuned(self):
         self.manual("tessera generate cluster --racks 48 >", {"48": "8"})
         self.assertEqual(self.text("cluster.jsonl").count('"Node"'), 8 * 18)
-        self.manual("tessera generate trace", {"96000": "600"})
+        self.manual("tessera generate trace -C cluster", {"96000": "600"})
         self.manual("tessera tune -C cluster")
         self.assertIn("<canvas", self.text("tune.html"))
         few = {"--seeds": "--gangs 200 --seeds"}
@@ -183,7 +183,12 @@ class Load(ManualCase):
         self.assertIn("200 offered", self.manual("tessera loadtest --rate 200", short))
         self.assertIn("Latency by percentile", self.text("load.html"))
         small = short | {"5556": "50", "000": "00"}
-        self.assertIn("900 nodes", self.manual("tessera loadtest --racks", small))
+        self.assertIn("900 nodes", self.manual("tessera loadtest --racks 5556 --rate", small))
+        mix = self.text("examples/loadtest/mix.yaml")
+        (self.folder / "small.yaml").write_text(mix.replace("5000", "5"))
+        full = {"5556": "20", "10000": "200", "30s": "0s", "20s": "1s"}
+        full["examples/loadtest/mix.yaml"] = "small.yaml"
+        self.assertIn("priority 1000", self.manual("tessera loadtest --racks 5556 --queues", full))
         self.assertIn("ramp from 100 to 2000", self.manual("tessera loadtest --rate 1000", small))
         self.assertEqual(self.items("tessera get nodes"), [])
 
@@ -194,6 +199,25 @@ class Load(ManualCase):
         run = node["metadata"]["labels"]["tessera.dev/loadtest"]
         self.manual("tessera loadtest --cleanup", {"RUN": run})
         self.assertEqual(self.items("tessera get nodes"), [])
+
+
+class Tutorial(ManualCase):
+    def test_a_tuned_profile_is_reloaded(self):
+        self.shell.env["TESSERA_SERVER"] = f"127.0.0.1:{self.shell.port}"
+        self.manual("tessera generate cluster --racks 24")
+        self.manual("tessera generate trace -C /tmp/", {"72000": "24000"})
+        self.manual("tessera config view >")
+        self.background("tessera serve --config /tmp/", self.on_our_port())
+        self.await_server()
+        self.assertIn("TIME TO ADMISSION", self.manual("tessera loadtest -C", {"30s": "1s"}))
+        self.assertIn("Gangs that wait", self.text("before.html"))
+        aim = "minimise: {metric: totalWaitSeconds, percentile: 95, where: {gpus: '>64'}}"
+        (self.folder / "aim.yaml").write_text(aim)
+        few = {"--out": "--runs 7 --objective aim.yaml --out"}
+        self.assertIn("is recommended; use it", self.manual("tessera tune -C /tmp/", few))
+        self.manual("cp /tmp/tuned.yaml")
+        self.manual("tessera reload")
+        self.assertEqual(json.loads(fetch(self.shell.port, "/-/settings")[1])["profile"], "tuned")
 
 
 class Runner(ManualCase):
