@@ -266,6 +266,13 @@ std::vector<Error> faults_without_warning(const ingest::Loaded& input) {
   return faults;
 }
 
+std::string detail_of(const Session& session) {
+  return std::to_string(session.input->objects) + " objects, " +
+         std::to_string(session.input->bytes) + " bytes; profile " + session.profile.name +
+         "; configuration " +
+         (session.settings.source.empty() ? "built in" : session.settings.source);
+}
+
 }  // namespace
 
 const config::Profile& named_profile(const config::Settings& settings, const std::string& name) {
@@ -324,9 +331,8 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
                : read_settings(run.config, messages, exit);
   if (messages.errors() > 0 && input.needs_whole_state)
     end_without_answer("the configuration", messages, exit);
-  const std::string profile =
+  session.settings.named_profile =
       recorded && input.profile.empty() ? dump->setup.profile : input.profile;
-  session.settings.named_profile = profile;
   session.settings.kinds.elastic_topology = session.settings.kinds.grouped_slices =
       !input.like_kueue;
   if (input.dialect) session.settings.kinds.dialect = input.dialect;
@@ -369,10 +375,7 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
   if (session.input->lacks_state && input.needs_whole_state && input.tells_errors && !dump)
     end_without_answer("the state of the cluster", messages, exit);
   session.profile = choose_profile(session.settings, input.profile, *session.input, messages);
-  messages.detail(std::to_string(session.input->objects) + " objects, " +
-                  std::to_string(session.input->bytes) + " bytes; profile " + session.profile.name +
-                  "; configuration " +
-                  (session.settings.source.empty() ? "built in" : session.settings.source));
+  messages.detail(detail_of(session));
   return session;
 }
 

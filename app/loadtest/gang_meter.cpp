@@ -53,7 +53,7 @@ std::array<SchedulingFigures::Waits*, 3> GangMeter::waits_of(const Gang& gang) {
 
 void GangMeter::submit(std::int64_t number, TestGang gang, std::int64_t planned, std::int64_t now) {
   advance(now);
-  gangs_.try_emplace(number, std::move(gang), planned);
+  gangs_.emplace(number, Gang{std::move(gang), planned});
   ++unseen_;
   ++waiting_;
 }
