@@ -59,8 +59,8 @@ std::string disagreement(const Profile& own, const Profile& of_others) {
     if (!field->concerns_one_gang) keys.push_back(field->path);
   }
   if (keys.empty()) return {};
-  return "a queue or a kind cannot have its own " + joined_with_and(keys) + ", in which profile " +
-         own.name + " differs from " + of_others.name +
+  return "cannot have its own " + joined_with_and(keys) + ", in which profile " + own.name +
+         " differs from " + of_others.name +
          ", the profile of all other workloads. Use a profile that extends " + of_others.name +
          ", or end the rules with {profile: NAME}";
 }

@@ -193,7 +193,9 @@ void SettingsReader::check_partial_rules() {
     if (!where) continue;
     const std::string why =
         disagreement(*settings.find_profile(rule.profile), settings.profile_for());
-    if (!why.empty()) error({ErrorCode::kInvalidInput, why, where.mapped()});
+    const std::string subject =
+        rule.queue.empty() ? "the kind " + rule.kind + " " : "the queue " + rule.queue + " ";
+    if (!why.empty()) error({ErrorCode::kInvalidInput, subject + why, where.mapped()});
   }
 }
 

@@ -69,7 +69,7 @@ TEST(ProfileRules, AKeyThatConcernsAllQueuesMustAgree) {
   const LoadedSettings read = with_rules("- {queue: prod, profile: single}");
   ASSERT_EQ(read.errors.size(), 1U);
   EXPECT_TRUE(read.errors[0].text().contains(
-      "c.yaml:9:26: profileRules[0].profile: a queue or a kind cannot have its own batch"))
+      "c.yaml:9:26: profileRules[0].profile: the queue prod cannot have its own batch"))
       << read.errors[0].text();
 }
 
