@@ -79,9 +79,11 @@ void GangMeter::observe(std::int64_t number, const std::optional<Holding>& holdi
     gang.state = kWaits;
     --unseen_;
   }
-  if (holding && gang.state != kRuns) admit(number, gang);
-  if (holding) hold(gang, *holding);
-  if (!holding && gang.state == kRuns) evict(number, gang);
+  const bool runs = holding && !holding->is_evicted;
+  if (!runs && gang.state == kRuns) begin_grace(gang);
+  if ((runs || !holding) && gang.state == kInGrace) stop(number, gang);
+  if (runs && gang.state != kRuns) admit(number, gang);
+  if (runs) hold(gang, *holding);
 }
 
 void GangMeter::admit(std::int64_t number, Gang& gang) {
@@ -103,7 +105,15 @@ void GangMeter::admit(std::int64_t number, Gang& gang) {
   if (gang.end() != INT64_MAX) ends_.emplace(gang.end(), number);
 }
 
-void GangMeter::evict(std::int64_t number, Gang& gang) {
+/// A gang whose run ends within its grace period finishes.
+void GangMeter::begin_grace(Gang& gang) {
+  gang.state = Gang::State::kInGrace;
+  if (now_ < begin_) return;
+  ++figures_.evictions;
+  ++period_at(now_).evictions;
+}
+
+void GangMeter::stop(std::int64_t number, Gang& gang) {
   ends_.erase({gang.end(), number});
   hold(gang, {});
   const std::int64_t ran = std::max<std::int64_t>(0, now_ - gang.admitted_at - gang.asked.start);
@@ -111,9 +121,6 @@ void GangMeter::evict(std::int64_t number, Gang& gang) {
     gang.saved = std::min(gang.asked.run, gang.saved + ran - ran % gang.asked.checkpoint);
   gang.state = Gang::State::kEvicted;
   ++waiting_;
-  if (now_ < begin_) return;
-  ++figures_.evictions;
-  ++period_at(now_).evictions;
 }
 
 void GangMeter::hold(Gang& gang, const Holding& holding) {
@@ -153,15 +160,14 @@ std::vector<std::int64_t> GangMeter::remaining() const {
   std::vector<std::int64_t> numbers;
   numbers.reserve(gangs_.size());
   for (const auto& [number, gang] : gangs_) numbers.push_back(number);
-  std::ranges::partition(
-      numbers, [&](std::int64_t each) { return gangs_.at(each).state != Gang::State::kRuns; });
+  std::ranges::partition(numbers, [&](std::int64_t each) { return !gangs_.at(each).holds(); });
   return numbers;
 }
 
 SchedulingFigures GangMeter::finish(std::int64_t now) {
   advance(now);
   for (const auto& [number, gang] : gangs_) {
-    if (gang.state == Gang::State::kRuns || gang.planned < begin_) continue;
+    if (gang.holds() || gang.planned < begin_) continue;
     for (SchedulingFigures::Waits* each : waits_of(gang)) {
       ++each->waiting;
       if (gang.state == Gang::State::kEvicted) continue;

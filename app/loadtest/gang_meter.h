@@ -56,6 +56,7 @@ class GangMeter {
   struct Holding {
     std::vector<std::int64_t> pods;  // by pod set
     std::int64_t racks = 0;          // It is 0 if they are not known.
+    bool is_evicted = false;         // It is in its grace period.
   };
   struct End {
     std::int64_t time = 0, gang = 0;
@@ -83,7 +84,7 @@ class GangMeter {
 
  private:
   struct Gang {
-    enum class State : std::uint8_t { kUnseen, kWaits, kRuns, kEvicted };
+    enum class State : std::uint8_t { kUnseen, kWaits, kRuns, kInGrace, kEvicted };
     TestGang asked;
     std::int64_t planned = 0;
     State state = State::kUnseen;
@@ -91,12 +92,14 @@ class GangMeter {
     double rack_ratio = 0;  // It is 0 if the gang does not count.
 
     std::int64_t end() const;
+    bool holds() const { return state == State::kRuns || state == State::kInGrace; }
   };
 
   void advance(std::int64_t now);
   SchedulingFigures::Period& period_at(std::int64_t time);
   void admit(std::int64_t number, Gang& gang);
-  void evict(std::int64_t number, Gang& gang);
+  void begin_grace(Gang& gang);
+  void stop(std::int64_t number, Gang& gang);
   void hold(Gang& gang, const Holding& holding);
   void count_held(const Gang& gang, std::int64_t sign);
   std::array<SchedulingFigures::Waits*, 3> waits_of(const Gang& gang);

@@ -303,6 +303,12 @@ std::string TestCopies::workload_line(const core::Workload& gang, const std::str
   Json none;
   Json out = output::request_json(copy, output::AssignmentVersion::kV1Beta2, none);
   out["metadata"]["labels"][live::kLoadTestLabel] = run_;
+  const std::int64_t grace =
+      scaled(std::min(profile_.max_grace, gang.grace_seconds * config::kNanosPerSecond));
+  for (Json& pods : out["spec"]["podSets"]) {
+    pods["template"]["spec"]["terminationGracePeriodSeconds"] =
+        (grace + config::kNanosPerSecond / 2) / config::kNanosPerSecond;
+  }
   return output::json_line(out);
 }
 

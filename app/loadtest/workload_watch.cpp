@@ -11,13 +11,13 @@
 namespace tessera::app {
 namespace {
 
-/// A gang that is being evicted has stopped, although its Workload still shows the admission.
 std::optional<GangMeter::Holding> holding_of(reader::Value status, const TestInput& input) {
   if (!status["admission"]) return std::nullopt;
-  for (reader::Value each = status["conditions"].first(); each; each = each.next()) {
-    if (each["type"].text() == "Evicted" && each["status"].text() == "True") return std::nullopt;
-  }
   GangMeter::Holding holding;
+  for (reader::Value each = status["conditions"].first(); each; each = each.next()) {
+    if (each["type"].text() == "Evicted" && each["status"].text() == "True")
+      holding.is_evicted = true;
+  }
   std::set<std::int64_t> racks;
   for (reader::Value pods = status["admission"]["podSetAssignments"].first(); pods;
        pods = pods.next()) {

@@ -103,6 +103,7 @@ class ObjectStore {
   std::size_t count_in(const std::string& namespace_name) const;
   ClusterObjects& cluster() { return cluster_; }
   WorkloadStore& gangs() { return gangs_; }
+  const WorkloadStore& gangs() const { return gangs_; }
 
  private:
   struct Pending {

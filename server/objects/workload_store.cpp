@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/capacity/state_hash.h"
+#include "config/duration.h"
 #include "ingest/link/topologies.h"
 #include "model/resize.h"
 #include "server/objects/follow_pods.h"
@@ -36,6 +37,14 @@ void count_levels(const GangPtr& before, const GangPtr& after,
       if ((gangs[level] += sign) == 0) gangs.erase(level);
     }
   }
+}
+
+/// Returns INT64_MIN unless the gang is a preempted one of a load test.
+std::int64_t end_of_grace(const GangPtr& gang) {
+  if (!gang || !gang->evicting || !gang->preempted || !is_of_load_test(*gang->workload))
+    return INT64_MIN;
+  return topology::saturating_add(gang->eviction_began,
+                                  gang->workload->grace_seconds * config::kNanosPerSecond);
 }
 
 std::uint64_t place_hash(const std::string& namespace_name, const std::string& queue) {
@@ -152,6 +161,14 @@ void WorkloadStore::index(const std::string& key, const GangPtr& before, const G
   if (by_host_ && !(before && after && before->admission == after->admission))
     index_hosts(key, before, after);
   if (after && after->admission) look_at(key);
+  if (before && before->evicting) in_grace_.erase({end_of_grace(before), key});
+  if (end_of_grace(after) > now_) in_grace_.emplace(end_of_grace(after), key);
+}
+
+void WorkloadStore::advance(std::int64_t now) {
+  now_ = now;
+  while (next_deadline() <= now && !in_grace_.empty())
+    look_at(in_grace_.extract(in_grace_.begin()).value().second);
 }
 
 GangPtr WorkloadStore::restore(core::WorkloadState gang) {
@@ -317,9 +334,10 @@ Observation WorkloadStore::observe(const std::string& key) const {
   if (awaits_orders_ && gang->stored)
     return may_run(gang) && !gang->started && !gang->workload->status.evicted ? kPodsReady : kNone;
   const auto pods = pods_.find(key);
-  if (gang->evicting)
-    return (pods != pods_.end() && !awaits_orders_) || awaits_acknowledgement(key) ? kNone
-                                                                                   : kPodsGone;
+  if (gang->evicting) {
+    const bool still_runs = !awaits_orders_ && (pods != pods_.end() || end_of_grace(gang) > now_);
+    return still_runs || awaits_acknowledgement(key) ? kNone : kPodsGone;
+  }
   if (!gang->workload->active || gang->deactivated || rejected_.contains(key)) return kDeactivated;
   const core::WorkloadStatus& status = gang->workload->status;
   const bool failed = std::any_of(status.checks.begin(), status.checks.end(), [](const auto& each) {

@@ -34,7 +34,8 @@ bool may_run(const GangPtr& gang);
 /// The label of the objects that `tessera loadtest` makes.
 inline constexpr std::string_view kLoadTestLabel = "tessera.dev/loadtest";
 
-/// True if its pods can run only on the nodes of a load test. Such a gang has no effects.
+/// True if its pods can run only on the nodes of a load test. Such a gang has no effects, and if it
+/// is preempted, it holds its nodes for its whole grace period.
 bool is_of_load_test(const core::Workload& workload);
 
 /// What pods, objects or the receiver of effects say about a gang that holds something.
@@ -111,6 +112,12 @@ class WorkloadStore {
   /// The receiver of effects will not run the gang's admission.
   void reject(const std::string& key);
 
+  /// Ends the grace periods of a load test that are over.
+  void advance(std::int64_t now);
+  std::int64_t next_deadline() const {
+    return in_grace_.empty() ? INT64_MAX : in_grace_.begin()->first;
+  }
+
   /// What the engine has not acted on yet, by key.
   std::map<std::string, Observation> observations() const;
   /// The engine has heard all observations.
@@ -145,6 +152,7 @@ class WorkloadStore {
   std::unordered_map<std::string, int> open_evicts_;
   bool awaits_acknowledgements_ = false, awaits_orders_ = false, watches_recovery_ = false;
   std::set<std::pair<std::string, std::string>> ended_pods_;
+  std::int64_t now_ = INT64_MIN;
   // As of the last end_turn(). The second is made when it is first needed.
   std::unordered_set<std::string> unadmitted_;
   std::optional<std::unordered_map<topology::Symbol, std::set<std::string>>> by_host_;
@@ -152,6 +160,7 @@ class WorkloadStore {
   HashMap<std::uint64_t, std::int64_t> gangs_by_place_;  // by the hash of namespace and queue
   std::size_t bytes_ = 0;
   std::int64_t real_ = 0;
+  std::set<std::pair<std::int64_t, std::string>> in_grace_;  // an end, and a key
 };
 
 }  // namespace tessera::live

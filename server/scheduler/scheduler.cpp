@@ -296,7 +296,9 @@ void Scheduler::make_room(const api::Write& request, const api::WriteBounds& bou
 std::int64_t Scheduler::engine_deadline() const {
   if (is_loading_) return INT64_MAX;
   if (has_new_budget_counts_) return now_;
-  return feed_ ? std::min(feed_->next_deadline(), hosts_.next_deadline()) : engine_due_;
+  if (!feed_) return engine_due_;
+  return std::min(
+      {feed_->next_deadline(), hosts_.next_deadline(), objects_.gangs().next_deadline()});
 }
 
 std::int64_t Scheduler::next_deadline() const {
@@ -329,6 +331,7 @@ void Scheduler::turn() {
   add_row("advance", AdvanceRow{derived.hash, {}, is_loading_}.text());
   turn_due_.reset();
   incomplete_.clear();
+  objects_.gangs().advance(now_);
   if (derived.restarts) feed_ = nullptr;
   const live::ClusterChanges& cluster = derived.cluster;
   for (const auto& [name, node] : cluster.nodes)

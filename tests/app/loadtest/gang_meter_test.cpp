@@ -54,6 +54,23 @@ TEST(GangMeter, AGangThatStillWaitsCountsWithItsWaitSoFar) {
   EXPECT_EQ(limit_of({}, figures), Limit::kCapacity);
 }
 
+TEST(GangMeter, AnEvictedGangWorksAndMayFinishInItsGracePeriod) {
+  GangMeter meter(8, 0, 100 * kSecond);
+  for (const std::int64_t gang : {0, 1}) {
+    meter.submit(gang, {4, 0, {4}, 0, 0, (20 + 30 * gang) * kSecond, 10 * kSecond}, 0, 0);
+    meter.observe(gang, GangMeter::Holding{{1}}, 0);
+  }
+  for (const std::int64_t gang : {0, 1})
+    meter.observe(gang, GangMeter::Holding{{1}, 0, true}, 5 * kSecond);
+  EXPECT_EQ(meter.take_ended(35 * kSecond).at(0).time, 20 * kSecond);
+  meter.observe(1, std::nullopt, 35 * kSecond);
+  meter.observe(1, GangMeter::Holding{{1}}, 60 * kSecond);
+  EXPECT_EQ(meter.take_ended(100 * kSecond).at(0).time, 80 * kSecond);
+  const SchedulingFigures own = meter.finish(100 * kSecond);
+  EXPECT_EQ(own.evictions, 2);
+  EXPECT_NEAR(own.gpu_use, 4.0 * (20 + 35 + 20) / 800, 1e-9);
+}
+
 TEST(GangMeter, SlowEndsBlameTheServer) {
   LoadFigures figures;
   EXPECT_EQ(limit_of({}, figures), Limit::kNone);

@@ -66,6 +66,33 @@ struct Preempting : testing::TestWithParam<bool>, Contested {
   void TearDown() override { expect_replay(); }
 };
 
+TEST(LoadTest, APreemptedTestGangHoldsItsNodesForItsGracePeriodAcrossRestarts) {
+  Contested served(false);
+  for (int i = 0; i < 4; ++i) {
+    std::string node = node_yaml(i);
+    served.write(node.insert(node.find("os: linux"), "tessera.dev/loadtest: r, "));
+  }
+  for (const std::string priority : {"0", "1"}) {
+    std::string job = job_yaml("p" + priority, 4);
+    job.insert(job.find("kueue"), "kueue.x-k8s.io/priority-class: p" + priority + ", ");
+    served.write(job.insert(job.find("containers"),
+                            "nodeSelector: {tessera.dev/loadtest: r}, "
+                            "terminationGracePeriodSeconds: 7, "));
+  }
+  const std::int64_t end = served.now + 7'000'000'000;
+  EXPECT_EQ(served.scheduler->next_deadline(), end);
+  served.restart();
+  served.take_snapshot();
+  served.restart();
+  served.now = end - 1;
+  served.settle();
+  EXPECT_EQ(served.nodes("job-p1"), "");
+  served.now = end;
+  served.settle();
+  EXPECT_EQ(served.nodes("job-p1"), "n0 n1 n2 n3 ");
+  served.expect_replay();
+}
+
 TEST_P(Preempting, RoomIsHeldAcrossRestartsUntilTheLastVictimIsGone) {
   EXPECT_EQ(gang("job-high")->reason, core::Reason::kPreempting);
   EXPECT_THAT(dump(), testing::HasSubstr("Preempted to accommodate default/job-high"));
