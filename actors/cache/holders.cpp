@@ -23,9 +23,10 @@ void Holders::note(const Admitted& admitted, const Held& held) {
   holder.is_base = admitted.workload->is_base_gang();
   holder.held = &held;
   const std::string& uid = admitted.workload->uid;
-  for (std::size_t i = 0; i < sizeof holder.uid_start; ++i)
-    holder.uid_start =
-        holder.uid_start << 8U | (i < uid.size() ? static_cast<std::uint8_t>(uid[i]) : 0U);
+  for (std::size_t i = 0; i < sizeof holder.uid_start; ++i) {
+    std::uint64_t& word = holder.uid_start[i / sizeof(std::uint64_t)];
+    word = word << 8U | (i < uid.size() ? static_cast<std::uint8_t>(uid[i]) : 0U);
+  }
   holder.counted = held.quota;
   count_quota(holder, 1);
   count_guaranteed(holder, 1);

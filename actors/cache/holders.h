@@ -4,6 +4,7 @@
 // Part of ClusterCache, which makes it on first use.
 #pragma once
 
+#include <array>
 #include <map>
 #include <set>
 #include <unordered_map>
@@ -25,8 +26,8 @@ struct Holder {
   Protection protection = Protection::kNone;
   bool is_base = false;  // Other gangs cannot start without it.
   const Held* held = nullptr;
-  std::uint64_t uid_start =
-      0;  // The first bytes of its uid decide most ties, without a cache miss.
+  /// The first bytes of its uid decide most ties, without a cache miss.
+  std::array<std::uint64_t, 4> uid_start = {};
   std::vector<Held::Quota> counted = {};  // This is its part of Holders::quota_up_to().
 
   /// The lower priority first, then the later admission.

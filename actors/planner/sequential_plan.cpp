@@ -441,7 +441,12 @@ class SequentialPlan {
   /// It searches on the books as they will be when all victims so far are gone.
   std::optional<Preemption> find_victims(const WindowItem& item, const Workload& workload,
                                          const PlanQueue& queue) {
-    if (!preemptor_.may_preempt(queue) || !preemptor_.is_worth_searching(workload, queue))
+    const auto reserved = [this, &item] {
+      return backfill_ == nullptr
+                 ? std::vector<topology::CellId>()
+                 : backfill_->closed_to(backfill_->borrower(item.order(), INT64_MAX));
+    };
+    if (!preemptor_.may_preempt(queue) || !preemptor_.is_worth_searching(workload, queue, reserved))
       return std::nullopt;
     std::optional<Preemption> found;
     const auto search = [&] {
@@ -450,14 +455,10 @@ class SequentialPlan {
                         &preemptor_)
                   .preempt(workload, queue, books());
     };
-    if (backfill_ == nullptr) {
-      preemptor_.share_searches({});
-      search();
-    } else {
-      const Backfill::Borrower gang = backfill_->borrower(item.order(), INT64_MAX);
-      preemptor_.share_searches(backfill_->closed_to(gang));
-      backfill_->without_reserved(gang, search);
-    }
+    preemptor_.share_searches(reserved());
+    backfill_ == nullptr
+        ? search()
+        : backfill_->without_reserved(backfill_->borrower(item.order(), INT64_MAX), search);
     if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
         !preemptor_.guarantees().fault(workload, queue, found->pod_sets).empty())
       return std::nullopt;

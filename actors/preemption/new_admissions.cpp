@@ -98,6 +98,17 @@ bool NewAdmissions::would_close_ring(GangId gang, const Workload& asker,
   });
 }
 
+bool NewAdmissions::bars_any_from(const Workload& asker, const std::string& queue) const {
+  if (!has_evictions()) return false;
+  const std::string key = asker.key();
+  const auto has_its_room = [&](const auto& each) { return each.second.victims.contains(key); };
+  const auto closes_ring = [&](const auto& each) {
+    return would_close_ring(each.first, asker, queue);
+  };
+  return std::ranges::any_of(preemptors_, has_its_room) ||
+         std::ranges::any_of(overtaken_, closes_ring);
+}
+
 void NewAdmissions::withdraw(Preemption& preemption) const {
   for (Victim& victim : std::exchange(preemption.victims, {})) {
     if (const auto own = by_gang_.find(victim.held.gang);

@@ -45,6 +45,8 @@ class NewAdmissions {
   /// Returns true if `gang` has just taken the room of a preemptor, and `asker` could not have
   /// taken it directly: it is the victim, or is in the preemptor's queue without a higher priority.
   bool would_close_ring(GangId gang, const Workload& asker, const std::string& queue) const;
+  /// Returns true if one of these two holds for any gang.
+  bool bars_any_from(const Workload& asker, const std::string& queue) const;
   /// Turns the new part of each victim into a withdrawal. What is older remains a victim.
   void withdraw(Preemption& preemption) const;
 

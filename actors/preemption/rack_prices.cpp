@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "actors/preemption/free_room.h"
+
 namespace tessera::core {
 
 void VictimPrice::add(const VictimPrice& more) {
@@ -13,7 +15,7 @@ void VictimPrice::add(const VictimPrice& more) {
 }
 
 RackPrices::RackPrices(const RoomUnit& unit, const VictimPool& pool, const solver::FlavorView& view,
-                       HostRoom& room)
+                       HostRoom& room, ClusterUsage& usage)
     : unit_(unit),
       pool_(pool),
       view_(view),
@@ -21,7 +23,19 @@ RackPrices::RackPrices(const RoomUnit& unit, const VictimPool& pool, const solve
       stakes_(pool.candidates, view, unit.level),
       first_domain_(view.tree().level(unit.level).begin),
       prices_(view.tree().level(unit.level).size()),
-      is_known_(prices_.size()) {}
+      is_known_(prices_.size()) {
+  if (unit.filter) rule_out_untouched(usage);
+}
+
+/// A domain without candidates can only lose room during the search.
+void RackPrices::rule_out_untouched(ClusterUsage& usage) {
+  const RoomNeed need{&view_, unit_.filter, unit_.per_pod};
+  const FreeRoom free(need, usage);
+  for (std::uint32_t at = 0; at < prices_.size(); ++at) {
+    const topology::DomainId domain{first_domain_ + at};
+    is_known_[at] = stakes_.in(domain).empty() && free.pods_in(domain) < unit_.pods;
+  }
+}
 
 const std::optional<VictimPrice>& RackPrices::price(topology::DomainId domain) {
   const std::size_t at = index(domain) - first_domain_;

@@ -36,7 +36,7 @@ class RackPrices {
  public:
   /// All outlive this. Call forget() when the pool or the room changes.
   RackPrices(const RoomUnit& unit, const VictimPool& pool, const solver::FlavorView& view,
-             HostRoom& room);
+             HostRoom& room, ClusterUsage& usage);
 
   const RoomUnit& unit() const { return unit_; }
   /// Returns nothing if the unit does not fit even without all available candidates.
@@ -47,6 +47,7 @@ class RackPrices {
   topology::DomainId forget(std::uint32_t leaf);
 
  private:
+  void rule_out_untouched(ClusterUsage& usage);
   bool find_victims(topology::DomainId domain);
   template <bool Counts>
   std::int64_t release(const Stakes::Stake& stake, topology::DomainRange leaves, std::int64_t sign);

@@ -145,7 +145,7 @@ class RackSearch {
       if (each.unit() == unit) return &each;
     }
     if (prices_.size() == kMostKindsOfUnits) return nullptr;
-    return &prices_.emplace_back(unit, pool_, *units_.view, room_);
+    return &prices_.emplace_back(unit, pool_, *units_.view, room_, overlay_.books());
   }
 
   std::vector<Offer> offers_in(RackPrices& prices, Scope scope) const {

@@ -78,6 +78,26 @@ class CountTable {
 
   bool with_leader() const { return leaves_->with_leader(); }
   Counts at(topology::DomainId domain) const;
+  /// Visits the domains of one level in order. It may leave out those that take neither a slice nor
+  /// the leader, which are nearly all in a full cluster.
+  template <class Visit>
+  void for_each_with_room(topology::DomainRange domains, Visit visit) const {
+    std::uint32_t next = domains.begin;
+    const auto scan = [&](auto numbers) {
+      for (const auto& each : numbers) {
+        if (each > 0) visit(topology::DomainId{next});
+        ++next;
+      }
+    };
+    if (with_leader()) {
+      for (; next < domains.end; ++next) visit(topology::DomainId{next});
+    } else if (domains.begin < first_leaf_) {
+      inner_->rows.for_each_part(inner_->slices, domains.begin, domains.end, scan);
+    } else {
+      leaves_->rows.for_each_part(LeafRows::kCode, domains.begin - first_leaf_,
+                                  domains.end - first_leaf_, scan);
+    }
+  }
   /// True if pods are all that there is to know of a leaf: see of_pods().
   bool plain_leaves() const { return scores_ == nullptr && !with_leader() && leaf_slice_ <= 1; }
   /// What at() gives for such a leaf with `pods` pods.

@@ -13,7 +13,6 @@ namespace tessera::solver {
 namespace {
 
 using topology::DomainId;
-using topology::DomainRange;
 
 using Found = std::variant<Start, Shortfall>;
 
@@ -24,11 +23,10 @@ class Spread {
       : problem_(problem), ordering_(problem.ordering), left_(problem.slices()), level_(level) {
     // A domain that can take neither a slice nor the leader gets nothing, wherever it stands.
     if (!problem.steps->spend(steps_of_pass(problem.tree->existing(level)))) return;
-    const DomainRange domains = problem.tree->level(level);
-    for (std::uint32_t d = domains.begin; d < domains.end; ++d) {
-      const Counts counts = problem.table->at(DomainId{d});
-      if (counts.slices > 0 || counts.leaders > 0) list_.push_back({DomainId{d}, counts});
-    }
+    problem.table->for_each_with_room(problem.tree->level(level), [&](DomainId domain) {
+      const Counts counts = problem.table->at(domain);
+      if (counts.slices > 0 || counts.leaders > 0) list_.push_back({domain, counts});
+    });
     rest_ = list_;
   }
 

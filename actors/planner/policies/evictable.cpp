@@ -6,6 +6,7 @@
 #include "actors/cache/trial.h"
 #include "actors/planner/evaluation/room_needs.h"
 #include "actors/planner/evaluation/sharing.h"
+#include "actors/preemption/free_room.h"
 #include "actors/preemption/rules.h"
 
 namespace tessera::core {
@@ -62,6 +63,11 @@ bool stays_within_quota(const PlanContext& context, const Workload& gang, const 
                                });
 }
 
+bool has_borrowers(const Ledger& ledger, const Workload& gang, const PlanQueue& queue) {
+  return !evictable_by_policy(ledger, gang, queue.quota.value(), {.within_cohort = Whom::kAny})
+              .queues.empty();
+}
+
 }  // namespace
 
 Evictable evictable_by_policy(const Ledger& ledger, const Workload& gang, QuotaNode queue,
@@ -100,9 +106,32 @@ bool own_queue_frees_enough(const PlanContext& context, const Workload& gang,
                                });
 }
 
+bool own_queue_frees_room(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
+                          const std::set<GangId>& claimed, const ClosedCells& closed) {
+  ClusterUsage& usage = context.worlds->current();
+  const std::vector<RoomNeed> needs = room_needs(gang, queue, context);
+  // With claims or spares, a gang that leaves also opens hosts on which it has no pod.
+  if (needs.empty() || usage.spares().any() || !usage.claims().all().empty()) return true;
+  std::vector<const Held*> leaving;
+  for (const GangId each : claimed) leaving.push_back(&usage.held().at(each));
+  if (const Whom whom = queue.preemption.within_queue; whom != Whom::kNever) {
+    for (const Holder& each : context.worlds->holders().of(queue.quota.value())) {
+      if (each.priority > highest_victim_priority(gang, whom)) break;
+      if (is_worth_counting_racks(needs[0], leaving.size())) return true;
+      if (!claimed.contains(each.admitted.gang)) leaving.push_back(each.held);
+    }
+  }
+  const std::vector<topology::CellId> cells = closed();
+  return std::ranges::any_of(needs, [&](const RoomNeed& need) {
+    return !need.filter || FreeRoom(need, usage).may_fit_without(leaving, cells);
+  });
+}
+
 bool may_evict_from_cohort(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
                            const std::set<GangId>& claimed) {
-  if (queue.preemption.within_cohort == Whom::kNever) return false;
+  if (queue.preemption.within_cohort == Whom::kNever ||
+      !has_borrowers(context.worlds->current().ledger(), gang, queue))
+    return false;
   const bool evicts_while_borrowing =
       queue.preemption.while_borrowing && !shares_across_queues(*context.options);
   if (evicts_while_borrowing || !context.options->fair_sharing.empty()) return true;
@@ -111,9 +140,8 @@ bool may_evict_from_cohort(const PlanContext& context, const Workload& gang, con
 
 bool has_lent_quota(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
                     const std::set<GangId>& claimed) {
-  const Evictable borrowers = evictable_by_policy(
-      context.worlds->current().ledger(), gang, queue.quota.value(), {.within_cohort = Whom::kAny});
-  return !borrowers.queues.empty() && stays_within_quota(context, gang, queue, claimed);
+  return has_borrowers(context.worlds->current().ledger(), gang, queue) &&
+         stays_within_quota(context, gang, queue, claimed);
 }
 
 std::string vain_reclaim_text(const PlanContext& context, const Workload& gang,

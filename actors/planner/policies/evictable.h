@@ -3,6 +3,8 @@
 // bounds cost far less than a search for victims, and rule out those that must fail.
 #pragma once
 
+#include <functional>
+
 #include "actors/planner/evaluation/plan.h"
 
 namespace tessera::core {
@@ -19,9 +21,15 @@ bool has_own_candidates(const PlanContext& context, const Workload& gang, const 
 bool own_queue_frees_enough(const PlanContext& context, const Workload& gang,
                             const PlanQueue& queue, const std::set<GangId>& claimed);
 
+/// Returns the cells that reservations keep the gang off, in ascending order.
+using ClosedCells = std::function<std::vector<topology::CellId>()>;
+/// The same for room. It is true if these gangs are so many that RoomLimits costs less.
+bool own_queue_frees_room(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
+                          const std::set<GangId>& claimed, const ClosedCells& closed);
+
 /// Returns false if no gang of another queue can be a victim, even when the `claimed` gangs are
-/// gone. That is so if the gang would borrow from the whole cohort tree, whomever of its own queue
-/// it evicts, and its policy does not let it evict while it borrows.
+/// gone. That is so if nobody else borrows, or if the gang would borrow from the whole cohort tree,
+/// whomever of its own queue it evicts, and its policy does not let it evict while it borrows.
 bool may_evict_from_cohort(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
                            const std::set<GangId>& claimed);
 

@@ -125,7 +125,8 @@ bool Preemptor::could_make_room(const Workload& workload, const PlanQueue& queue
   return has_room_with(workload, queue, useful_policy(workload, queue));
 }
 
-bool Preemptor::is_worth_searching(const Workload& workload, const PlanQueue& queue) {
+bool Preemptor::is_worth_searching(const Workload& workload, const PlanQueue& queue,
+                                   const ClosedCells& closed) {
   if (queue.is_kai || !queue.quota) return true;
   PreemptionPolicy policy = useful_policy(workload, queue);
   if (context_.options->skips_searches &&
@@ -134,7 +135,8 @@ bool Preemptor::is_worth_searching(const Workload& workload, const PlanQueue& qu
   if (policy.within_cohort == PreemptionPolicy::Whom::kNever && !displaces()) {
     if (policy.within_queue == PreemptionPolicy::Whom::kNever && claimed().empty()) return false;
     if (context_.options->skips_searches &&
-        !own_queue_frees_enough(context_, workload, queue, claimed()))
+        !(own_queue_frees_enough(context_, workload, queue, claimed()) &&
+          own_queue_frees_room(context_, workload, queue, claimed(), closed)))
       return false;
   }
   if (has_room_with(workload, queue, policy)) return true;
@@ -352,8 +354,9 @@ std::string Preemptor::obstacle(const Workload& workload, const PlanQueue& queue
 bool Preemptor::may_share(const PlanQueue& queue, const Demand& demand) const {
   const bool shares = context_.shared_searches != nullptr && closed_ && !demand.shape.empty() &&
                       context_.options->profile.victims != config::Victims::kFewest;
-  const bool has_past = !spared_.empty() || (context_.new_admissions != nullptr &&
-                                             context_.new_admissions->has_evictions());
+  const bool has_past =
+      !spared_.empty() || (context_.new_admissions != nullptr &&
+                           context_.new_admissions->bars_any_from(*demand.workload, queue.name));
   const bool reclaims = !displaces() && books().ledger().has_parent(demand.queue) &&
                         queue.preemption.within_cohort != PreemptionPolicy::Whom::kNever;
   return shares && !has_past && reclaims && books().ledger().fits_nominal(demand.queue, demand.use);

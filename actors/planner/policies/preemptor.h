@@ -10,6 +10,7 @@
 
 #include "actors/flavors/flavor_scan.h"
 #include "actors/planner/evaluation/plan.h"
+#include "actors/planner/policies/evictable.h"
 #include "actors/planner/policies/kai_guarantees.h"
 #include "actors/preemption/best_domains.h"
 #include "actors/preemption/victim_choice.h"
@@ -51,7 +52,8 @@ class Preemptor {
   /// those that are claimed. It costs far less than a search.
   bool could_make_room(const Workload& workload, const PlanQueue& queue);
   /// For a gang that does not fit now, this is also false if it has nobody to evict or wait for.
-  bool is_worth_searching(const Workload& workload, const PlanQueue& queue);
+  bool is_worth_searching(const Workload& workload, const PlanQueue& queue,
+                          const ClosedCells& closed);
   /// Returns true if a search may spare a gang now that a later one will not.
   bool spares_for_now();
 
