@@ -2,7 +2,6 @@
 #include "actors/engine/report.h"
 
 #include <algorithm>
-#include <iterator>
 
 #include "actors/planner/evaluation/as_planned.h"
 #include "actors/planner/evaluation/refit.h"
@@ -85,11 +84,14 @@ std::vector<Decision> Report::decisions() {
     waiting_.push_back(unplanned(entry));
     waiting_.back().workload = positions_->at(gang);
   }
-  std::sort(waiting_.begin(), waiting_.end(), [this](const Decision& a, const Decision& b) {
-    const Workload &x = inventory_->workloads[a.workload], &y = inventory_->workloads[b.workload];
-    return plans_before({x.created, &x}, {y.created, &y});
-  });
-  std::move(waiting_.begin(), waiting_.end(), std::back_inserter(decisions));
+  std::vector<std::pair<QueueOrder, Decision*>> order;  // A decision is too large to sort.
+  for (Decision& each : waiting_) {
+    const Workload& own = inventory_->workloads[each.workload];
+    order.emplace_back(QueueOrder{own.created, &own}, &each);
+  }
+  std::ranges::sort(order, plans_before, &std::pair<QueueOrder, Decision*>::first);
+  decisions.reserve(decisions.size() + order.size());
+  for (const auto& [place, each] : order) decisions.push_back(std::move(*each));
   return decisions;
 }
 

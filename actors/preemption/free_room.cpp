@@ -76,43 +76,54 @@ std::int64_t FreeRoom::most_slices() const {
   return sum;
 }
 
-bool FreeRoom::may_fit_without(std::span<const Held* const> gangs,
-                               std::span<const topology::CellId> closed) const {
+/// They are sorted by leaf, so those of one domain are neighbors.
+std::vector<FreeRoom::Change> FreeRoom::changes_of(std::span<const Held* const> gangs,
+                                                   std::span<const topology::CellId> closed) const {
   std::vector<Change> changes;
-  for (const topology::CellId cell : closed) changes.push_back({need_.view->leaf_of(cell)});
+  const auto add = [&](topology::CellId cell, const PodRequest* request, std::int64_t pods) {
+    const std::uint32_t leaf = need_.view->leaf_of(cell);
+    if (leaf == UINT32_MAX) return;
+    const DomainId rack = tree_.ancestor(tree_.domain_of(topology::LeafId{leaf}), need_.rack_level);
+    changes.push_back({leaf, rack, request, pods});
+  };
+  for (const topology::CellId cell : closed) add(cell, nullptr, 0);
   for (const Held* held : gangs) {
     for (const Held::Pods& part : held->pods)
-      changes.push_back(
-          {need_.view->leaf_of(part.cell), held->requests[part.pod_set].get(), part.pods});
+      add(part.cell, held->requests[part.pod_set].get(), part.pods);
   }
-  std::erase_if(changes, [](const Change& each) { return each.leaf == UINT32_MAX; });
-  std::ranges::sort(changes, {}, &Change::leaf);
-  const auto above = [this](const Change& change, int level) {
-    return tree_.ancestor(tree_.domain_of(topology::LeafId{change.leaf}), level);
+  if (!std::ranges::is_sorted(changes, {}, &Change::leaf))
+    std::ranges::sort(changes, {}, &Change::leaf);
+  return changes;
+}
+
+std::int64_t FreeRoom::gained_slices(std::span<const Change> changes) const {
+  const auto same_rack = [](const Change& a, const Change& b) { return a.rack == b.rack; };
+  const auto same_leaf = [](const Change& a, const Change& b) { return a.leaf == b.leaf; };
+  std::int64_t slices = 0;
+  for (const std::span<const Change> of_rack : changes | std::views::chunk_by(same_rack)) {
+    const std::int64_t before = pods_in(of_rack[0].rack);
+    std::int64_t after = before;
+    for (const std::span<const Change> of_leaf : of_rack | std::views::chunk_by(same_leaf))
+      after += pods_after(of_leaf) - pods_in(tree_.domain_of(topology::LeafId{of_leaf[0].leaf}));
+    slices += after / need_.slice - before / need_.slice;
+  }
+  return slices;
+}
+
+bool FreeRoom::may_fit_without(std::span<const Held* const> gangs,
+                               std::span<const topology::CellId> closed) const {
+  const std::int64_t wanted = need_.pods / need_.slice, now = most_slices();
+  if (gangs.empty() && now < wanted) return false;
+  if (!need_.level) return now + gained_slices(changes_of(gangs, closed)) >= wanted;
+  if (now >= wanted) return true;
+  const auto domain_of = [this](const Change& each) {
+    return tree_.ancestor(each.rack, *need_.level);
   };
-  const auto by_level = [&](int level) {
-    return std::views::chunk_by([&above, level](const Change& a, const Change& b) {
-      return above(a, level) == above(b, level);
-    });
-  };
-  const auto gained_slices = [&](std::span<const Change> of_domain) {
-    std::int64_t slices = 0;
-    for (const std::span<const Change> of_rack : of_domain | by_level(need_.rack_level)) {
-      const std::int64_t before = pods_in(above(of_rack[0], need_.rack_level));
-      std::int64_t after = before;
-      for (const std::span<const Change> of_leaf : of_rack | by_level(tree_.leaf_level()))
-        after += pods_after(of_leaf) - pods_in(above(of_leaf[0], tree_.leaf_level()));
-      slices += after / need_.slice - before / need_.slice;
-    }
-    return slices;
-  };
-  const std::int64_t wanted = need_.pods / need_.slice;
-  if (!need_.level) return most_slices() + gained_slices(changes) >= wanted;
+  const auto same = [&](const Change& a, const Change& b) { return domain_of(a) == domain_of(b); };
   const auto holds_all = [&](std::span<const Change> of_domain) {
-    return slices_in(above(of_domain[0], *need_.level)) + gained_slices(of_domain) >= wanted;
+    return slices_in(domain_of(of_domain[0])) + gained_slices(of_domain) >= wanted;
   };
-  return most_slices() >= wanted ||
-         std::ranges::any_of(changes | by_level(*need_.level), holds_all);
+  return std::ranges::any_of(changes_of(gangs, closed) | std::views::chunk_by(same), holds_all);
 }
 
 }  // namespace tessera::core

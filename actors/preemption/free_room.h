@@ -19,8 +19,8 @@ class FreeRoom {
   FreeRoom(const RoomNeed& need, ClusterUsage& usage);
 
   std::int64_t pods_in(topology::DomainId domain) const { return counted_.table().at(domain).pods; }
-  /// Returns false if the pods would not fit if these gangs left and these cells were closed. The
-  /// cells are ascending. It costs what the gangs hold.
+  /// Returns false if the pods would not fit if these gangs left and these cells were closed. It
+  /// costs what the gangs hold.
   bool may_fit_without(std::span<const Held* const> gangs,
                        std::span<const topology::CellId> closed) const;
 
@@ -28,11 +28,15 @@ class FreeRoom {
   /// A closed leaf has one without a request.
   struct Change {
     std::uint32_t leaf = 0;
+    topology::DomainId rack{};
     const PodRequest* request = nullptr;
     std::int64_t pods = 0;
   };
 
+  std::vector<Change> changes_of(std::span<const Held* const> gangs,
+                                 std::span<const topology::CellId> closed) const;
   std::int64_t pods_after(std::span<const Change> of_leaf) const;
+  std::int64_t gained_slices(std::span<const Change> changes) const;
   std::int64_t slices_in(topology::DomainId domain) const {
     return counted_.table().at(domain).slices;
   }

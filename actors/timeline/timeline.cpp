@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <ranges>
 
 #include "topology/prefetch.h"
 
@@ -50,6 +51,7 @@ void Timeline::set_time(std::int64_t now, const config::Profile& profile) {
   } else if (*before != now && !lines_[kOpen].empty()) {
     for (Future& future : futures_) future.stands = false;
   }
+  if (before != now) aims_.clear();
   if (is_large()) worlds_.rack_source();  // Making it later would delay the first reservation.
   while (!revisions_.empty() && next_revision() <= now) {
     const GangId gang = revisions_.begin()->second;
@@ -99,6 +101,7 @@ void Timeline::goes(GangId gang) {
 
 void Timeline::changed(const std::function<void(ClusterUsage&)>& apply) {
   for (Future& future : futures_) {
+    if (!future.promised.empty()) future.books.reset();
     if (future.books) apply(*future.books);
     future.stands = false;
   }
@@ -109,8 +112,7 @@ bool Timeline::is_large() const {
   return by_gang_.size() >= kManyGangs;
 }
 
-void Timeline::aim(std::size_t future, std::span<const RoomNeed> needs) {
-  if (!is_large()) return;
+std::int64_t Timeline::first_room(std::span<const RoomNeed> needs) const {
   const auto end_of_gang = [this](const Occupant& each) {
     const auto& [kind, key, entry, revision] = by_gang_.at(each.gang);
     return key == INT64_MAX ? kNeverLeaves : LeavingTurn{end_of(kind, key)};
@@ -124,6 +126,19 @@ void Timeline::aim(std::size_t future, std::span<const RoomNeed> needs) {
     const std::vector<FirstRoom> rooms = first_rooms(need, source, end_of_gang);
     if (!rooms.empty()) first = std::min(first, rooms[0].turn[0]);
   }
+  return first;
+}
+
+void Timeline::aim(std::size_t future, std::span<const RoomNeed> needs) {
+  constexpr std::size_t kMostAims = 64;
+  if (!is_large()) return;
+  if (aims_.size() == kMostAims) aims_.clear();
+  const auto known = std::ranges::find_if(
+      aims_, [&](const auto& each) { return std::ranges::equal(each.first, needs); });
+  const std::int64_t first =
+      known != aims_.end()
+          ? known->second
+          : aims_.emplace_back(std::vector(std::from_range, needs), first_room(needs)).second;
   if (first == INT64_MAX) return;
   if (futures_.size() <= future) futures_.resize(future + 1);
   futures_[future].time = first;
@@ -180,20 +195,28 @@ void Timeline::move(Future& future, std::int64_t time) const {
   future.time = time;
 }
 
+/// Promises come and go without a word to the watcher.
+void Timeline::follow_promises(Future& future, Ends ends) const {
+  const ClusterUsage& current = worlds_.current();
+  const std::vector<Held> before = std::exchange(
+      future.promised, std::vector(std::from_range, std::views::values(current.promised())));
+  if (!future.books || future.ends != ends) {
+    future.ends = ends;
+    future.books.emplace(current.without({}, {}));
+    future.gone = {INT64_MIN, INT64_MIN};
+    return;
+  }
+  for (const Held& each : before) future.books->give_back(each);
+  for (const Held& each : future.promised) future.books->take(each);
+}
+
 /// Steps away from the last answer in doubling steps, and then bisects.
 std::optional<std::int64_t> Timeline::earliest(std::size_t future,
                                                const std::function<bool(ClusterUsage&)>& fits,
                                                Ends ends) {
   if (futures_.size() <= future) futures_.resize(future + 1);
   Future& own = futures_[future];
-  const ClusterUsage& current = worlds_.current();
-  // Promises come and go without a word to the watcher.
-  if (!own.books || own.has_promises || current.has_promises() || own.ends != ends) {
-    own.ends = ends;
-    own.books.emplace(current.without({}, {}));
-    own.gone = {INT64_MIN, INT64_MIN};
-    own.has_promises = current.has_promises();
-  }
+  follow_promises(own, ends);
   std::int64_t too_early = INT64_MIN, enough = INT64_MAX, step = 0;
   for (std::int64_t time = last_end(own.time);;) {
     if (time > too_early) {
@@ -220,7 +243,7 @@ Ledger& Timeline::quota_in(std::size_t future) const {
 }
 
 bool Timeline::stands(std::size_t future) const {
-  return future < futures_.size() && futures_[future].stands && !futures_[future].has_promises &&
+  return future < futures_.size() && futures_[future].stands && futures_[future].promised.empty() &&
          !worlds_.current().has_promises();
 }
 

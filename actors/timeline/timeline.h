@@ -76,11 +76,14 @@ class Timeline final : public UsageWatcher {
     std::optional<ClusterUsage> books;
     std::array<std::int64_t, 2> gone = {INT64_MIN, INT64_MIN};  // the highest key that has ended
     std::int64_t time = INT64_MIN;
-    bool stands = false, has_promises = false;
+    bool stands = false;
+    std::vector<Held> promised;  // These were booked at its last search.
     Ends ends = Ends::kExpected;
   };
 
   bool is_large() const;
+  std::int64_t first_room(std::span<const RoomNeed> needs) const;
+  void follow_promises(Future& future, Ends ends) const;
   std::int64_t end_of(Kind kind, std::int64_t key) const;
   /// The highest key that ends by that time.
   std::int64_t key_of(Kind kind, std::int64_t time) const;
@@ -99,6 +102,8 @@ class Timeline final : public UsageWatcher {
   std::set<std::pair<std::int64_t, GangId>> revisions_;
   std::unordered_map<GangId, Entry> by_gang_;
   mutable std::deque<Future> futures_;
+  /// Holders can change many times in one instant, and an aim need not be exact.
+  std::vector<std::pair<std::vector<RoomNeed>, std::int64_t>> aims_;
 };
 
 }  // namespace tessera::core

@@ -108,6 +108,7 @@ bool own_queue_frees_enough(const PlanContext& context, const Workload& gang,
 
 bool own_queue_frees_room(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
                           const std::set<GangId>& claimed, const ClosedCells& closed) {
+  constexpr std::size_t kFew = 16;
   ClusterUsage& usage = context.worlds->current();
   const std::vector<RoomNeed> needs = room_needs(gang, queue, context);
   // With claims or spares, a gang that leaves also opens hosts on which it has no pod.
@@ -117,7 +118,7 @@ bool own_queue_frees_room(const PlanContext& context, const Workload& gang, cons
   if (const Whom whom = queue.preemption.within_queue; whom != Whom::kNever) {
     for (const Holder& each : context.worlds->holders().of(queue.quota.value())) {
       if (each.priority > highest_victim_priority(gang, whom)) break;
-      if (is_worth_counting_racks(needs[0], leaving.size())) return true;
+      if (leaving.size() > kFew && is_worth_counting_racks(needs[0], leaving.size())) return true;
       if (!claimed.contains(each.admitted.gang)) leaving.push_back(each.held);
     }
   }
