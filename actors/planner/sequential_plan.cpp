@@ -484,6 +484,11 @@ class SequentialPlan {
   std::shared_ptr<const Preemption> preempt(const Applicant& gang, const PlanQueue& queue,
                                             double lacking, Postponement& later) {
     later.patience = lasting_patience(*context_, gang.item, lacking);
+    const bool has_admissions = builder_.placed() > 0 || (context_->new_admissions != nullptr &&
+                                                          !context_->new_admissions->empty());
+    if (later.patience && has_admissions &&
+        may_take_new_admissions(*context_, gang.workload, queue))
+      later.patience = nullptr;
     if (later.patience) return nullptr;
     std::optional<Preemption> found = victims_by_any_right(gang, queue);
     if (found && gang.item.insists) {

@@ -3,9 +3,29 @@
 
 #include <algorithm>
 
+#include "actors/planner/evaluation/room_needs.h"
+#include "actors/planner/policies/evictable.h"
+#include "actors/preemption/free_room.h"
 #include "actors/preemption/new_admissions.h"
 
 namespace tessera::core {
+namespace {
+
+/// Of each priority, the newest gangs come first.
+void add_admitted_at(std::int64_t time, const std::set<Holder>& holders,
+                     std::int64_t highest_priority, std::vector<const Held*>& found) {
+  for (auto each = holders.begin(); each != holders.end() && each->priority <= highest_priority;) {
+    if (each->since >= time) {
+      if (each->since == time) found.push_back(each->held);
+      ++each;
+    } else {
+      each = holders.upper_bound(
+          {.priority = each->priority, .since = INT64_MIN, .admitted = each->admitted});
+    }
+  }
+}
+
+}  // namespace
 
 Patience patience_of(const PlanContext& context, const Workload& workload,
                      const Preemption& found) {
@@ -62,6 +82,24 @@ std::shared_ptr<const Patience> lasting_patience(const PlanContext& context, con
     known = revised;
   }
   return known->end(gang.queued_since) > context.time() ? known : nullptr;
+}
+
+bool may_take_new_admissions(const PlanContext& context, const Workload& gang,
+                             const PlanQueue& queue) {
+  if (queue.is_kai || !queue.quota) return true;
+  ClusterUsage& usage = context.worlds->current();
+  PreemptionPolicy policy = queue.preemption;
+  if (!may_evict_from_cohort(context, gang, queue, {}))
+    policy.within_cohort = PreemptionPolicy::Whom::kNever;
+  std::vector<const Held*> admitted;
+  for (const auto& [other, priority] :
+       evictable_by_policy(usage.ledger(), gang, *queue.quota, policy).queues)
+    add_admitted_at(context.now, context.worlds->holders().of(other), priority, admitted);
+  if (admitted.empty()) return false;
+  const std::vector<RoomNeed> needs = room_needs(gang, queue, context);
+  return needs.empty() || std::ranges::any_of(needs, [&](const RoomNeed& need) {
+           return !need.filter || FreeRoom(need, usage).may_fit_without(admitted, {});
+         });
 }
 
 }  // namespace tessera::core

@@ -2,6 +2,7 @@
 #include "actors/planner/policies/preemptor.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "actors/planner/evaluation/room_needs.h"
 #include "actors/planner/evaluation/sharing.h"
@@ -461,9 +462,12 @@ const std::set<GangId>& Preemptor::claimed() {
 /// Its own victims, and those of others that hold room or quota which it needs.
 std::vector<std::string> Preemptor::awaited(const Workload& workload, const PlanQueue& queue,
                                             const Preemption& found) {
-  std::set<std::string> keys, all;
+  std::set<std::string> keys;
   for (const Victim& victim : found.victims) keys.insert(victim.held.workload->key());
   if (claimed().empty()) return {keys.begin(), keys.end()};
+  const auto key_of = [this](GangId gang) {
+    return context_.worlds->live().at(gang).workload->key();
+  };
   std::set<topology::CellId> cells;
   for (const Held::Pods& part : books().room_of(workload, found.pod_sets).pods)
     cells.insert(part.cell);
@@ -481,9 +485,9 @@ std::vector<std::string> Preemptor::awaited(const Workload& workload, const Plan
           return lacks.contains(part.column) &&
                  ledger.root(part.queue) == ledger.root(*queue.quota);
         });
-    (is_in_the_way ? keys : all).insert(context_.worlds->live().at(gang).workload->key());
+    if (is_in_the_way) keys.insert(key_of(gang));
   }
-  if (keys.empty()) keys = std::move(all);
+  if (keys.empty()) keys.insert_range(claimed() | std::views::transform(key_of));
   return {keys.begin(), keys.end()};
 }
 

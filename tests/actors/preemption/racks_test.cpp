@@ -80,8 +80,11 @@ class RackScene {
     waits.created = 0;
     engine.submit({Submit{std::make_shared<const Workload>(waits)}});
     auto record = engine.settle().at(0);
-    const bool counts_racks = priority > 0 || options.profile.backfill;
-    EXPECT_EQ(engine.counters().parallel_searches > 0, counts_racks && options.solver_threads > 1);
+    // The free room alone rules out a search among few gangs that must fail.
+    const bool must_count_racks = record->refused.at(0).preemption || options.profile.backfill;
+    if (must_count_racks || options.solver_threads == 1) {
+      EXPECT_EQ(engine.counters().parallel_searches > 0, options.solver_threads > 1);
+    }
     return record;
   }
 

@@ -241,6 +241,35 @@ TEST_F(PatientPreemptor, EvictsWhenItsWaitHasCostAsMuchAsTheVictims) {
   EXPECT_EQ(at(kArrival + 60 * kMinute), 2U);
 }
 
+TEST(PatientOwner, TakesFreedRoomFromABorrowerThatIsAheadOfIt) {
+  constexpr std::int64_t kMinute = 60 * config::kNanosPerSecond;
+  test::ClusterBuilder builder;
+  builder.flavor("f").hosts("b/r/h0:4").hosts("b/r/h1:4");
+  builder.queue("borrower", {"f"}, 0, "all");
+  builder.queue("owner", {"f"}, 8, "all").preemption.within_cohort = PreemptionPolicy::Whom::kAny;
+  LocalEngine engine{
+      std::make_shared<const Definitions>(std::make_shared<Inventory>(builder.build())),
+      {.profile = config::goodput_profile(), .live = true},
+      {}};
+  const auto at = [&](std::int64_t now, Input input) {
+    engine.submit({Advance{now}, std::move(input)});
+    engine.settle();
+  };
+  std::int64_t now = 0;
+  for (const std::string name : {"ends", "stays", "ahead", "patient"}) {
+    const auto made = std::make_shared<Workload>(builder.workload(
+        name, {test::pods("main", 1, 4)}, name == "patient" ? "owner" : "borrower"));
+    made->created = now += 20 * kMinute;
+    at(now, Submit{made});
+  }
+  const auto& live = engine.planner().worlds().live();
+  at(now + kMinute, Finish{gangs_of(live).at(0)});
+  std::string running;
+  for (const GangId gang : gangs_of(live)) running += live.at(gang).workload->name + " ";
+  EXPECT_EQ(running, "stays patient ");
+  EXPECT_TRUE(engine.cycle().look().preemptions.evicting.empty());
+}
+
 TEST_F(PatientPreemptor, WaitsLessOnceMostOfItsRoomIsFree) {
   EXPECT_EQ(at(kArrival + 10 * kMinute, {Finish{large}}), 0U);
   EXPECT_EQ(at(kArrival + 14 * kMinute), 0U);

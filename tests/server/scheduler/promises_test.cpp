@@ -149,6 +149,20 @@ struct BackloggedServer : Served {
     remove(others);
   }
 
+  std::string gangs() const {
+    std::string text;
+    for (const auto& [name, yaml] : jobs) {
+      const live::GangPtr own = gang("job-" + name);
+      if (!own) continue;
+      text += name + " in " + own->workload->queue + ", priority " +
+              std::to_string(own->workload->priority) + ", " +
+              std::to_string(own->workload->total_pods()) + " pods: " + nodes("job-" + name) +
+              std::string(core::reason_name(own->reason)) +
+              (own->starts_at == INT64_MIN ? "\n" : ", holder\n");
+    }
+    return text;
+  }
+
   std::mt19937 random;
   std::map<std::string, std::string> queues, jobs;
 };
@@ -203,7 +217,9 @@ TEST(Promises, AreKeptBesideABacklog) {
           copy.now += config::goodput_profile().max_patience;
           copy.settle();
         }
-        EXPECT_NE(copy.nodes("job-" + job), "") << line << "\n" << lines.str();
+        EXPECT_NE(copy.nodes("job-" + job), "") << line << "\n"
+                                                << lines.str() << served.gangs() << "and then\n"
+                                                << copy.gangs();
       }
     }
   }
