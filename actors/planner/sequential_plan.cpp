@@ -456,9 +456,7 @@ class SequentialPlan {
                   .preempt(workload, queue, books());
     };
     preemptor_.share_searches(reserved());
-    backfill_ == nullptr
-        ? search()
-        : backfill_->without_reserved(backfill_->borrower(item.order(), INT64_MAX), search);
+    off_reserved_hosts(item, search);
     if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
         !preemptor_.guarantees().fault(workload, queue, found->pod_sets).empty())
       return std::nullopt;
@@ -480,15 +478,31 @@ class SequentialPlan {
     return found;
   }
 
+  /// Those gangs have nothing to lose, so the gang's last search no longer gives the cost.
+  bool fits_without_new_admissions(const Applicant& gang, const PlanQueue& queue) {
+    const NewAdmissions* earlier = context_->new_admissions;
+    if (builder_.placed() == 0 && (earlier == nullptr || earlier->empty())) return false;
+    if (queue.is_kai || !queue.quota) return true;
+    const std::set<GangId> admitted = new_admissions_in_its_way(*context_, gang.workload, queue);
+    if (admitted.empty()) return false;
+    bool fits = false;
+    off_reserved_hosts(gang.item, [&] {
+      const Preemptor::Gone gone(preemptor_, gang.workload, admitted);
+      fits = place_now(gang, queue).placed;
+    });
+    return fits;
+  }
+
+  void off_reserved_hosts(const WindowItem& item, const std::function<void()>& search) {
+    if (backfill_ == nullptr) return search();
+    backfill_->without_reserved(backfill_->borrower(item.order(), INT64_MAX), search);
+  }
+
   /// A gang is not evicted by the plan that admits it, so that plan ends first.
   std::shared_ptr<const Preemption> preempt(const Applicant& gang, const PlanQueue& queue,
                                             double lacking, Postponement& later) {
     later.patience = lasting_patience(*context_, gang.item, lacking);
-    const bool has_admissions = builder_.placed() > 0 || (context_->new_admissions != nullptr &&
-                                                          !context_->new_admissions->empty());
-    if (later.patience && has_admissions &&
-        may_take_new_admissions(*context_, gang.workload, queue))
-      later.patience = nullptr;
+    if (later.patience && fits_without_new_admissions(gang, queue)) later.patience = nullptr;
     if (later.patience) return nullptr;
     std::optional<Preemption> found = victims_by_any_right(gang, queue);
     if (found && gang.item.insists) {

@@ -13,10 +13,10 @@ namespace {
 
 /// Of each priority, the newest gangs come first.
 void add_admitted_at(std::int64_t time, const std::set<Holder>& holders,
-                     std::int64_t highest_priority, std::vector<const Held*>& found) {
+                     std::int64_t highest_priority, std::set<GangId>& found) {
   for (auto each = holders.begin(); each != holders.end() && each->priority <= highest_priority;) {
     if (each->since >= time) {
-      if (each->since == time) found.push_back(each->held);
+      if (each->since == time) found.insert(each->admitted.gang);
       ++each;
     } else {
       each = holders.upper_bound(
@@ -84,22 +84,33 @@ std::shared_ptr<const Patience> lasting_patience(const PlanContext& context, con
   return known->end(gang.queued_since) > context.time() ? known : nullptr;
 }
 
-bool may_take_new_admissions(const PlanContext& context, const Workload& gang,
-                             const PlanQueue& queue) {
-  if (queue.is_kai || !queue.quota) return true;
+std::set<GangId> new_admissions_in_its_way(const PlanContext& context, const Workload& gang,
+                                           const PlanQueue& queue) {
   ClusterUsage& usage = context.worlds->current();
-  PreemptionPolicy policy = queue.preemption;
-  if (!may_evict_from_cohort(context, gang, queue, {}))
-    policy.within_cohort = PreemptionPolicy::Whom::kNever;
-  std::vector<const Held*> admitted;
-  for (const auto& [other, priority] :
-       evictable_by_policy(usage.ledger(), gang, *queue.quota, policy).queues)
-    add_admitted_at(context.now, context.worlds->holders().of(other), priority, admitted);
-  if (admitted.empty()) return false;
+  const QuotaNode own = queue.quota.value();
+  const Holders& holders = context.worlds->holders();
+  // A search takes borrowers first, and then the lowest priority of the gang's own queue.
+  const bool reclaims = may_evict_from_cohort(context, gang, queue, {});
+  const PreemptionPolicy policy =
+      reclaims ? PreemptionPolicy{.within_cohort = queue.preemption.within_cohort}
+               : PreemptionPolicy{.within_queue = queue.preemption.within_queue};
+  std::set<GangId> admitted;
+  for (const auto& [other, highest] :
+       evictable_by_policy(usage.ledger(), gang, own, policy).queues) {
+    const std::set<Holder>& all = holders.of(other);
+    if (all.empty()) continue;
+    add_admitted_at(context.now, all, reclaims ? highest : std::min(highest, all.begin()->priority),
+                    admitted);
+  }
+  if (admitted.empty()) return {};
+  std::vector<const Held*> room;
+  room.reserve(admitted.size());
+  for (const GangId each : admitted) room.push_back(&usage.held().at(each));
   const std::vector<RoomNeed> needs = room_needs(gang, queue, context);
-  return needs.empty() || std::ranges::any_of(needs, [&](const RoomNeed& need) {
-           return !need.filter || FreeRoom(need, usage).may_fit_without(admitted, {});
-         });
+  const auto may_fit = [&](const RoomNeed& need) {
+    return !need.filter || FreeRoom(need, usage).may_fit_without(room, {});
+  };
+  return needs.empty() || std::ranges::any_of(needs, may_fit) ? admitted : std::set<GangId>();
 }
 
 }  // namespace tessera::core

@@ -20,9 +20,9 @@ std::shared_ptr<const Patience> open_patience(const PlanContext& context, const 
 std::shared_ptr<const Patience> lasting_patience(const PlanContext& context, const WindowItem& gang,
                                                  double lacking);
 
-/// Returns true if gangs that were admitted just now may hold all the room that the gang lacks, and
-/// it may evict them. They have nothing to lose, so its last search no longer gives the cost.
-bool may_take_new_admissions(const PlanContext& context, const Workload& gang,
-                             const PlanQueue& queue);
+/// Returns the gangs that were admitted just now and that its search would take first, or none if
+/// they cannot hold all the room that it lacks. The queue is a ClusterQueue.
+std::set<GangId> new_admissions_in_its_way(const PlanContext& context, const Workload& gang,
+                                           const PlanQueue& queue);
 
 }  // namespace tessera::core
