@@ -27,12 +27,13 @@ struct GangOrder {
     kActivate,
     kDeactivate,
     kAvoidNothing,
-    kReport,     // Only the facts change.
-    kRevise,     // The gang holds `admission` and `shed` from now on, or nothing if both are null.
-    kCancel,     // The gang keeps the pods that it was to lose.
-    kStarted,    // Its pods count as ready.
-    kRecovered,  // Its repair ends, because it runs again or its pods have changed.
-    kPassCheck,  // WorkloadState::passed_check becomes `check`.
+    kReport,      // Only the facts change.
+    kRevise,      // The gang holds `admission` and `shed` from now on, or nothing if both are null.
+    kCancel,      // The gang keeps the pods that it was to lose.
+    kStarted,     // Its pods count as ready.
+    kRecovered,   // Its repair ends, because it runs again or its pods have changed.
+    kPassCheck,   // WorkloadState::passed_check becomes `check`.
+    kEndPromise,  // Its preemption is aborted.
   };
 
   What what = What::kAdopt;
@@ -54,7 +55,8 @@ struct GangOrder {
   std::optional<GangFacts> facts = {};  // Any order may carry them.
   bool in_repair = false;               // With kReport and kRevise, this begins a repair.
   std::optional<WorkloadCheck> check = {};
-  PredecessorPtr predecessor = {};  // Only kAdopt has it.
+  PredecessorPtr predecessor = {};  // Only kAdopt has this and the next.
+  std::optional<PreemptedBy> preempted = {};
 };
 
 /// The gang of a delegated Workload holds exactly what that shows, which may be nothing.

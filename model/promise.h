@@ -51,6 +51,12 @@ inline bool reclaims_quota(PreemptionReason reason) {
   return reason == PreemptionReason::kInCohortReclamation || reason == PreemptionReason::kReclaim;
 }
 
+struct PreemptedBy {
+  std::string workload, origin;  // Workload::key() and Origin::display()
+  PreemptionReason reason = PreemptionReason::kInClusterQueue;
+  bool is_successor = false;
+};
+
 /// One victim and its preemptor in an offline run. Positions are in Inventory::workloads.
 struct Eviction {
   std::size_t victim = 0, by = 0;

@@ -32,12 +32,6 @@ struct GangEdits {
   WorkloadStatus status;
 };
 
-struct PreemptedBy {
-  std::string workload, origin;  // Workload::key() and Origin::display()
-  PreemptionReason reason = PreemptionReason::kInClusterQueue;
-  bool is_successor = false;
-};
-
 /// Only the transitions of server/objects/gang_life.h change what a gang holds or is promised.
 struct WorkloadState {
   enum class Phase : std::uint8_t {

@@ -35,8 +35,7 @@ struct GangProgress {
   std::int64_t restart_time = 0, backoff_time = 0, whole_since = 0;
   /// By pod set, this is the hash of the node selectors with which all its pods last ran.
   std::map<std::string, std::uint32_t> selectors = {};
-  bool ran = false;           // All pods that had a slot were bound at the same time.
-  bool is_reclaimed = false;  // Its pods are being stopped to return borrowed quota.
+  bool ran = false;  // All pods that had a slot were bound at the same time.
 
   std::int64_t& since(Wait wait) { return waits.at(static_cast<std::size_t>(wait)); }
   std::int64_t since(Wait wait) const { return waits.at(static_cast<std::size_t>(wait)); }

@@ -113,10 +113,10 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("version", &WorkloadState::version), field("workload", &WorkloadState::workload),
     left_out(&WorkloadState::racks), left_out(&WorkloadState::wrong_transition));
 template <>
-inline constexpr std::array<std::string_view, 12> kNames<GangOrder::What> = {
-    "Adopt",  "Evict",  "Stopped", "Activate", "Deactivate", "AvoidNothing",
-    "Report", "Revise", "Cancel",  "Started",  "Recovered",  "PassCheck"};
-static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kPassCheck));
+inline constexpr std::array<std::string_view, 13> kNames<GangOrder::What> = {
+    "Adopt",  "Evict",  "Stopped", "Activate",  "Deactivate", "AvoidNothing", "Report",
+    "Revise", "Cancel", "Started", "Recovered", "PassCheck",  "EndPromise"};
+static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kEndPromise));
 template <>
 inline constexpr auto kFields<BudgetCount> =
     fields<BudgetCount>(field("allowed", &BudgetCount::allowed), field("name", &BudgetCount::name));
@@ -127,12 +127,12 @@ inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("admittedAt", &GangOrder::admitted_at, INT64_MIN), field("avoid", &GangOrder::avoid),
     field("check", &GangOrder::check), field("evicting", &GangOrder::evicting),
     field("facts", &GangOrder::facts), field("lostNode", &GangOrder::in_repair),
-    field("predecessor", &GangOrder::predecessor), field("promise", &GangOrder::promise),
-    field("reason", &GangOrder::reason), field("requeueAt", &GangOrder::requeue_at, INT64_MIN),
-    field("requeues", &GangOrder::requeues), field("shed", &GangOrder::shed),
-    field("started", &GangOrder::started), field("terms", &GangOrder::terms),
-    field("uid", &GangOrder::uid), field("what", &GangOrder::what),
-    field("workload", &GangOrder::workload));
+    field("predecessor", &GangOrder::predecessor), field("preempted", &GangOrder::preempted),
+    field("promise", &GangOrder::promise), field("reason", &GangOrder::reason),
+    field("requeueAt", &GangOrder::requeue_at, INT64_MIN), field("requeues", &GangOrder::requeues),
+    field("shed", &GangOrder::shed), field("started", &GangOrder::started),
+    field("terms", &GangOrder::terms), field("uid", &GangOrder::uid),
+    field("what", &GangOrder::what), field("workload", &GangOrder::workload));
 template <>
 inline constexpr auto kFields<InheritedUse> = fields<InheritedUse>(field("use",
                                                                          &InheritedUse::use));

@@ -189,6 +189,7 @@ class Connector::State : public Mirror::Listener {
   void note_source_state() {
     ++loads_;
     check_sources();
+    gangs_.note_sources();
     advance();
   }
 

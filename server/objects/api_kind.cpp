@@ -108,6 +108,11 @@ const ApiKind& workload_kind() {
   return *kKind;
 }
 
+const ApiKind& node_kind() {
+  static const ApiKind* const kKind = find_api_kind("", "Node");
+  return *kKind;
+}
+
 const ApiKind& pod_kind() {
   static const ApiKind* const kKind = find_api_kind("", "Pod");
   return *kKind;

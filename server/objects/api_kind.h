@@ -61,5 +61,6 @@ const ApiKind* add_api_kind(std::string_view group, std::string_view kind,
                             std::string_view version);
 const ApiKind& workload_kind();
 const ApiKind& pod_kind();
+const ApiKind& node_kind();
 
 }  // namespace tessera::live

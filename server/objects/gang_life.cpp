@@ -176,6 +176,7 @@ void adopt(core::WorkloadState& gang, const core::GangOrder& record, std::int64_
   forget_reason(gang);
   gang.started = record.started;
   gang.evicting = record.evicting;
+  gang.preempted = record.preempted;
   if (record.evicting) {
     gang.eviction = record.reason;
     gang.eviction_began = now;

@@ -43,6 +43,8 @@ void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::
     case OrderKind::kPassCheck:
       gang.passed_check = order.check;
       return;
+    case OrderKind::kEndPromise:
+      return set_promise(gang, nullptr);
     case OrderKind::kStarted:
     case OrderKind::kReport:
       return;

@@ -85,6 +85,19 @@ spec:
                   yieldsUntil:
                     description: The gangs that are due until this time go first, because a protected one has waited for backfill.maxDelay.
                     type: string
+              preemptor:
+                description: The gang for which this one is evicted, or loses some pods.
+                type: object
+                properties:
+                  name:
+                    description: Its kind and name, as in job/train, if it is in the same namespace.
+                    type: string
+                  id:
+                    description: Identifies that gang for a new leader.
+                    type: string
+                  reason:
+                    description: Why it may evict this gang, as in InCohortReclamation.
+                    type: string
               provisioning:
                 description: The gang's attempts to get nodes through a ProvisioningRequest.
                 type: object

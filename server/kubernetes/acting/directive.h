@@ -17,6 +17,7 @@ struct Directive {
   std::string why = {};  // It explains an eviction or a deactivation.
   bool holds = false;    // The admission is right as it is, and is to be recorded.
   bool releases = false, suspends = false, deactivates = false;
+  bool cancels = false;  // The gang keeps the pods that it was to lose.
   std::vector<const Pod*> evict = {}, fence = {};
   std::vector<const Pod*> remove = {};    // These are deleted despite their disruption budget.
   std::vector<std::string> protect = {};  // The pods on these nodes no longer count as yielding.

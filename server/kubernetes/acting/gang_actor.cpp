@@ -139,6 +139,7 @@ void GangActor::pass() {
   passed_at_ = calls_->now();
   rests_until_ = passed_at_ + kRestPerPod * static_cast<std::int64_t>(pods);
   reconcile();
+  if (gang_ && (gang_->promise || gang_->evicting || gang_->shed)) shared_.preemptions->wake();
   // The bindings and starts of released pods come one by one, and nothing waits for their pass.
   constexpr std::int64_t kRestAfterRelease = 100 * kMillisecond;
   const Census& census = supervisor_.census();
@@ -152,6 +153,7 @@ void GangActor::reconcile() {
   if (gang_ && gang_->stored) return follow_workload();
   if (reduction_ && gang_ && live::applies_to(reduction_->order, *gang_)) return record_reduction();
   reduction_.reset();
+  if (gang_ && shared_.preemptions->is_being_spared(*gang_)) return;
   const GangRecord* old = record_.current();
   if (gang_ && gang_->finished()) {
     // Its pods can outlive it, and none of them may start on a node that it has given back.
@@ -171,6 +173,7 @@ void GangActor::reconcile() {
 }
 
 void GangActor::follow_workload() {
+  if (shared_.preemptions->is_being_spared(*gang_)) return;
   if (!kueue_record_)
     kueue_record_ = std::make_unique<KueueRecord>(shared_, *calls_, confirmation_);
   KueueRecord::Outcome outcome = kueue_record_->reconcile(*gang_);
@@ -370,7 +373,7 @@ void GangActor::describe_trouble() {
   constexpr std::int64_t kPatience = 10 * kSecond;
   const auto present_trouble = [this](bool has_lasted) {
     return gang_->shed
-               ? shedding_trouble(*gang_, supervisor_.stopper().is_victim(*gang_))
+               ? shedding_trouble(*gang_, is_victim(*gang_))
                : trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), has_lasted);
   };
   Trouble trouble = present_trouble(true);
@@ -450,6 +453,8 @@ void GangActor::carry_out(Directive directive) {
   }
   if (directive.suspends) writer_.suspend(*shared_.mirror.job(*gang_->workload));
   if (directive.order) return order(*std::move(directive.order));
+  if (directive.cancels)
+    return shared_.preemptions->spare(*gang_, !writer_.outcome().stop_refusal.empty());
   if (directive.deactivates) record_.deactivate(*gang_->workload);
   for (const Pod* pod : directive.fence) fence_.stop(*pod);
   for (const Pod* pod : directive.evict) writer_.evict(*pod);
@@ -465,18 +470,42 @@ void GangActor::order(core::GangOrder order) {
   if (order.what == kEvict)
     server::write_log(server::LogLevel::kDebug,
                       "gang " + record_.name().key() + " is evicted: " + why_evicted_);
-  if (order.what == kCancel) {
-    const std::string& refusal = writer_.outcome().stop_refusal;
-    // The scheduler must hear this first, or the preemptor would choose the next victim at once.
-    if (!refusal.empty()) shared_.on_refused_eviction(*gang_);
-    announce("EvictionCancelled",
-             "the gang keeps its nodes: " +
-                 (refusal.empty() ? "its pods need not stop any more" : refusal),
-             false);
-    writer_.forget_outcome();
-  }
   if (is_reduction(order, *gang_)) return begin_reduction(std::move(order));
   send(std::move(order));
+}
+
+StopState GangActor::stop_state() const {
+  if (!gang_->stored) return supervisor_.stopper().state(*gang_);
+  const KueueWorkload* workload = shared_.mirror.workloads().find(gang_->workload->key());
+  return workload != nullptr && workload->holds && !workload->evicted ? StopState::kPending
+                                                                      : StopState::kOver;
+}
+
+std::optional<core::Order> GangActor::cancel_eviction() {
+  if (gang_->stored) {
+    return (kueue_record_ ? kueue_record_->cancellation(*gang_) : std::nullopt)
+        .transform([&](const core::TakeBack& order) { return addressed_to(*gang_, order); });
+  }
+  core::GangOrder order = addressed_to(*gang_, supervisor_.stopper().cancellation(*gang_));
+  order.evicting = gang_->evicting;
+  const std::string& refusal = writer_.outcome().stop_refusal;
+  announce("EvictionCancelled",
+           "the gang keeps its nodes: " +
+               (refusal.empty() ? "its pods need not stop any more" : refusal),
+           false);
+  writer_.forget_outcome();
+  return order;
+}
+
+core::GangOrder GangActor::give_up_preemption(const core::AbortCause& cause) {
+  if (cause.is_lasting) {
+    const std::string& refusal = record_.refusal();
+    announce("PreemptionAborted",
+             "its victims keep running, because " +
+                 (refusal.empty() ? std::string(cause.sentence) : refusal),
+             true);
+  }
+  return addressed_to(*gang_, supervisor_.give_up_preemption(*gang_, cause));
 }
 
 /// A new leader trusts every slot that a Gang lists. The Gang must therefore give a slot up before

@@ -31,10 +31,16 @@ class GangActor {
   void note_budget_count();
   void note_pod(const Pod& pod);
   void note_node(topology::Symbol host);
-  bool has_begun_to_stop() const { return supervisor_.stopper().has_begun(); }
-  bool has_stopped() const { return supervisor_.stopper().has_stopped(); }
-  /// The eviction of one of its victims was refused.
-  void back_off() { order(supervisor_.back_off(*gang_)); }
+  bool is_of(const core::WorkloadState& gang) const {
+    return gang_ && gang_->workload->uid == gang.workload->uid;
+  }
+
+  // Only Preemptions calls these three, and sends the orders.
+  StopState stop_state() const;
+  /// Returns nothing while a write to a Workload leaves open whether it is evicted.
+  std::optional<core::Order> cancel_eviction();
+  core::GangOrder give_up_preemption(const core::AbortCause& cause);
+
   /// It has said so, and has not been woken since.
   bool is_idle() const { return idle_; }
 

@@ -35,18 +35,13 @@ class GangActors {
   void wake_record(const Name& name);
   void wake_workload(const Name& name);
   void wake_blocked();
+  /// A list has ended or failed.
+  void note_sources() { preemptions_.wake(); }
   void note_node(topology::Symbol host);
   const config::Profile& profile() const { return shared_.profile; }
 
  private:
-  void back_off_preemptors(const core::WorkloadState& victim);
-  bool can_stop_all_victims(const core::WorkloadState& victim) const;
-  bool would_begin_in_vain(const core::WorkloadState& victim) const;
-  VictimStep follow_other_victims(const core::WorkloadState& victim) const;
-  bool is_promise_uncertain(const core::WorkloadState& victim) const;
-  bool awaits_other_eviction(const std::string& preemptor) const;
-  bool have_same_preemptor(const core::WorkloadState& victim,
-                           const core::WorkloadState& other) const;
+  GangActor* actor_of(const core::WorkloadState& gang) const;
   void follow(const std::string& key, bool inherited = false);
   void count_gang(const live::GangPtr& gang, bool comes);
   void wake_first_preemptors(const core::WorkloadState& admitted);
@@ -59,11 +54,7 @@ class GangActors {
   std::unordered_map<std::string, live::GangPtr> gangs_;
   std::unordered_map<std::string, std::set<std::string>> keys_;  // by the uids of gangs and of jobs
   std::unordered_map<std::string, std::unique_ptr<GangActor>> running_;
-  /// These are the keys of the victims that a budget may refuse, and of the gangs that cannot be
-  /// stopped for now.
-  std::set<std::string> guarded_;
-  /// Each pair has the key of a preemptor, and that of its Gang or of a victim's Gang.
-  std::multiset<std::pair<std::string, std::string>> promised_, victims_;
+  Preemptions preemptions_{shared_, parent_, std::bind_front(&GangActors::actor_of, this)};
   /// Each entry has the queue, the priority and the uid of a gang that waits for quota.
   std::multiset<std::tuple<std::string, std::int64_t, std::string>> awaiting_quota_;
 };

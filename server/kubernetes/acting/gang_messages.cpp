@@ -63,7 +63,8 @@ Trouble delay_of_outsider(const core::Workload& workload, const Pod& pod) {
 }  // namespace
 
 std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReason reason) {
-  if (reason == core::EvictionReason::kPreempted && gang.preempted) {
+  if (reason == core::EvictionReason::kPreempted && gang.preempted &&
+      !gang.preempted->workload.empty()) {
     const core::PreemptedBy& by = *gang.preempted;
     const std::string& name =
         by.reason == core::PreemptionReason::kRepair ? by.origin : by.workload;

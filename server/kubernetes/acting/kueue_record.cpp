@@ -37,10 +37,17 @@ KueueRecord::Outcome KueueRecord::reconcile(const core::WorkloadState& gang) {
   return out;
 }
 
+KueueRecord::Order KueueRecord::cancellation(const core::WorkloadState& gang) const {
+  const KueueWorkloads& all = shared_.mirror.workloads();
+  const KueueWorkload* workload = all.find(gang.workload->key());
+  if (workload == nullptr || !all.is_current(*workload) || calls_.is_under_way(kStatusPurpose))
+    return {};
+  return taking_back(*workload);
+}
+
 KueueRecord::Order KueueRecord::decide(const core::WorkloadState& gang,
                                        const KueueWorkload& workload) {
   const bool stops = gang.evicting || gang.shed;
-  if (!stops) turn_ = {};
   const bool differs = gang.admission && (!gang.theirs || stops);
   if (!workload.delegated) return differs ? Order(taking_back(workload)) : Order();
   if (workload.holds) check_late_admission(gang, workload);
@@ -137,16 +144,8 @@ KueueRecord::Order KueueRecord::evict(const core::WorkloadState& gang,
     write_eviction(gang, workload, {"NodeFailures", "An unhealthy node could not be replaced"});
     return {};
   }
-  const VictimStep step =
-      gang.preempted && shared_.is_awaited(gang) ? turn_.next(shared_, gang) : VictimStep::kCancel;
-  if (step == VictimStep::kCancel) {
-    turn_ = {};
-    return taking_back(workload);
-  }
-  if (step == VictimStep::kWait) {
-    calls_.wake_at(calls_.now() + VictimTurn::kPause);
-    return {};
-  }
+  if (!gang.preempted || !is_victim(gang)) return taking_back(workload);
+  if (!shared_.preemptions->may_stop(gang)) return {};
   write_eviction(gang, workload,
                  {"Preempted", "Preempted to accommodate " + gang.preempted->workload,
                   std::string(core::preemption_name(gang.preempted->reason))});

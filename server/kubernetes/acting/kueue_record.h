@@ -9,7 +9,7 @@
 #include "server/kubernetes/acting/confirmation.h"
 #include "server/kubernetes/acting/leadership.h"
 #include "server/kubernetes/acting/notices.h"
-#include "server/kubernetes/acting/victim_turn.h"
+#include "server/kubernetes/acting/preemptions.h"
 #include "server/kubernetes/acting/waiting_reason.h"
 #include "server/kubernetes/acting/workload_requests.h"
 
@@ -26,6 +26,8 @@ class KueueRecord {
     bool is_idle = false;
   };
   Outcome reconcile(const core::WorkloadState& gang);
+  /// Returns the order that ends the gang's eviction, or nothing while its Workload is changing.
+  std::optional<core::TakeBack> cancellation(const core::WorkloadState& gang) const;
 
  private:
   using Order = std::optional<core::TakeBack>;
@@ -52,7 +54,6 @@ class KueueRecord {
   Confirmation& confirmation_;
   Notices to_workload_, to_owner_;
   WaitingReason waiting_reason_;
-  VictimTurn turn_;
   std::string explained_slice_;  // The last reason was about the slice with this uid.
   std::string denial_;           // The API server has rejected the last writes for this reason.
   int denials_ = 0;

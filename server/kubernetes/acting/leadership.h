@@ -2,8 +2,6 @@
 // Leadership: what the actors of all gangs share. They run on the thread of the mirror.
 #pragma once
 
-#include <unordered_set>
-
 #include "server/kubernetes/acting/calls.h"
 #include "server/kubernetes/acting/inherited_pods.h"
 #include "server/kubernetes/acting/pod_requests.h"
@@ -15,8 +13,7 @@
 namespace tessera::kubernetes {
 
 class GangActor;
-
-enum class VictimStep : std::uint8_t { kStop, kWait, kCancel };
+class Preemptions;
 
 struct Leadership {
   const config::ServerSettings& settings;
@@ -42,23 +39,9 @@ struct Leadership {
   std::function<bool(const std::string&)> is_recorded = {};
   /// Returns the quota or the node that the gang's admission overbooks, or an empty text.
   std::function<std::string(const core::WorkloadState&)> overbooked_by = {};
-  /// Makes the preemptors of that victim back off.
-  std::function<void(const core::WorkloadState&)> on_refused_eviction = {};
-  /// Returns true if the disruption budgets allow stopping all victims of that victim's preemptor.
-  std::function<bool(const core::WorkloadState&)> can_stop_all_victims = {};
-  /// Returns true if the budgets do not allow that, and none of those victims has begun to stop.
-  std::function<bool(const core::WorkloadState&)> would_begin_in_vain = {};
-  /// A victim waits for the others of its preemptor that a budget may refuse, and is cancelled if
-  /// one of those cannot be stopped.
-  std::function<VictimStep(const core::WorkloadState&)> follow_other_victims = {};
-  /// Returns true if the promise that awaits the victim is not recorded yet, or counts on another
-  /// preemptor's eviction that can still be cancelled.
-  std::function<bool(const core::WorkloadState&)> is_promise_uncertain = {};
+  Preemptions* preemptions = nullptr;
   std::uint64_t leads_from = 0;  // This is the Mirror::tick() at which it began to lead.
-  std::map<std::string, GangActor*> blocked = {};    // They wait for room on a node.
-  std::unordered_multiset<std::string> queued = {};  // These are the keys of the queued gangs.
-  /// Each pair has the keys of a victim and of a gang that waits for it.
-  std::multiset<std::pair<std::string, std::string>> awaited = {};
+  std::map<std::string, GangActor*> blocked = {};  // They wait for room on a node.
   /// Each pair has the queue and the priority of an admitted gang.
   std::multiset<std::pair<std::string, std::int64_t>> priorities = {};
 
@@ -69,21 +52,6 @@ struct Leadership {
   }
   bool has_lower_priority(const core::WorkloadState& gang) const {
     return lowest_priority(gang.cluster_queue) < gang.workload->priority;
-  }
-
-  /// Returns true if the preemptor still needs the victim's room. Other gangs wait for that room
-  /// too, but may have no right to it. They count only after a failover, when the preemptor is
-  /// unknown. Without `preemption.hold`, a preemptor has no promise that names its victims.
-  bool is_awaited(const core::WorkloadState& victim) const {
-    if (!profile.hold) return !victim.preempted || queued.contains(victim.preempted->workload);
-    if (!victim.preempted) return is_in_a_promise(victim);
-    return awaited.contains({victim.workload->key(), victim.preempted->workload});
-  }
-
-  bool is_in_a_promise(const core::WorkloadState& victim) const {
-    const std::string key = victim.workload->key();
-    const auto any = awaited.lower_bound({key, ""});
-    return any != awaited.end() && any->first == key;
   }
 };
 

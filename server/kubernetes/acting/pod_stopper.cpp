@@ -11,26 +11,6 @@ using core::GangStep;
 using core::Wait;
 using What = core::GangOrder::What;
 
-/// After a refusal, a budget may come to allow some victims of a preemption but not all of them,
-/// or one may have been spared. The evictions of the others are then cancelled at their deadline.
-bool would_stop_in_vain(const Leadership& shared, const core::WorkloadState& gang,
-                        const core::StopCondition& condition) {
-  const bool may_be_cancelled =
-      condition.stop_is_blocked && !condition.stop_is_requested && !condition.may_delete_pods;
-  return may_be_cancelled && gang.preempted &&
-         (!shared.can_stop_all_victims(gang) ||
-          shared.follow_other_victims(gang) == VictimStep::kCancel);
-}
-
-/// The scheduler chooses such a victim only if it has not heard of the budget's present state.
-bool is_kept_by_budget(const Mirror& mirror, const core::WorkloadState& gang) {
-  const std::vector<core::BudgetUse> budgets = budgets_of(mirror, gang);
-  const bool may_be_reclaimed = !gang.preempted || core::reclaims_quota(gang.preempted->reason);
-  return gang.evicting && std::any_of(budgets.begin(), budgets.end(), [&](const auto& each) {
-           return forbids_stop(mirror, each) && !(may_be_reclaimed && each.yields_to_reclaim);
-         });
-}
-
 }  // namespace
 
 Directive PodStopper::shedding(const core::WorkloadState& gang) {
@@ -40,8 +20,16 @@ Directive PodStopper::shedding(const core::WorkloadState& gang) {
   }
   std::vector<const Pod*> fence = pods_to_fence(slots_);
   if (!fence.empty()) return {.holds = true, .fence = std::move(fence)};
-  return stop(gang, std::move(pods),
-              {.stop_is_needed = !is_victim(gang) || shared_.is_awaited(gang)});
+  return stop(gang, std::move(pods), {});
+}
+
+StopState PodStopper::state(const core::WorkloadState& gang) const {
+  if (is_over_) return StopState::kOver;
+  const Job* job = gang.evicting ? suspendable_job(mirror_, *gang.workload) : nullptr;
+  if (job != nullptr && (job->suspended || writer_.outcome().sent_suspend))
+    return StopState::kSuspended;
+  if (!writer_.outcome().stop_refusal.empty()) return StopState::kRefused;
+  return progress_.since(Wait::kStop) == 0 ? StopState::kPending : StopState::kUnderWay;
 }
 
 Directive PodStopper::evicting(const core::WorkloadState& gang) {
@@ -56,10 +44,8 @@ Directive PodStopper::evicting(const core::WorkloadState& gang) {
   core::StopCondition condition{.can_suspend = job != nullptr};
   condition.stop_is_requested =
       gang.deactivated || (!gives_up && reason != EvictionReason::kPreempted);
-  if (!gang.deactivated && !writer_.outcome().sent_suspend && (job == nullptr || !job->suspended))
-    condition.stop_is_needed = reason == EvictionReason::kPreempted
-                                   ? shared_.is_awaited(gang)
-                                   : reason != EvictionReason::kDeactivated;
+  const bool is_active_again = reason == EvictionReason::kDeactivated && !gang.deactivated;
+  condition.stop_is_needed = !is_active_again || state(gang) >= StopState::kSuspended;
   std::vector<const Pod*> pods;
   for (const auto& [name, pod] : mirror_.members(gang.workload->uid)) {
     if (pod->released() && !pod->overdue) pods.push_back(pod);
@@ -104,33 +90,18 @@ std::optional<core::GangOrder> PodStopper::keep_used_slots(const core::WorkloadS
   return order;
 }
 
-Directive PodStopper::cancellation(const core::WorkloadState& gang, bool was_blocked) {
+core::GangOrder PodStopper::cancellation(const core::WorkloadState& gang) {
   core::GangOrder order = order_to(What::kCancel);
   order.facts.emplace(gang.facts).budgets = budgets_of(mirror_, gang);
-  const bool exceeds_budget = turn_.exceeds_budget() || is_kept_by_budget(mirror_, gang);
-  // The scheduler may choose the gang again at once.
-  turn_ = {};
-  if (!was_blocked) progress_.since(Wait::kStop) = 0;
-  const bool has_preemptor =
-      gang.eviction != EvictionReason::kDeactivated && shared_.is_awaited(gang);
-  const bool breaks_other_promise = !has_preemptor && shared_.is_in_a_promise(gang);
-  if (was_blocked) {
+  if (!writer_.outcome().stop_refusal.empty())
     spared_until_ =
         calls_.now() + doubled(4 * shared_.settings.bind_timeout,
                                count_refusal(blocked_evictions_, spared_until_, calls_.now()));
-  } else if (exceeds_budget || breaks_other_promise) {
-    spared_until_ = calls_.now() + 5 * kSecond;  // The other victims see this, and are spared too.
-  }
   if (calls_.now() < spared_until_) order.facts->protection = core::Protection::kFull;
-  return {std::move(order)};
-}
-
-VictimStep PodStopper::step_of_victim(const core::WorkloadState& gang,
-                                      const core::StopCondition& condition) {
-  const bool may_be_spared = is_victim(gang) && condition.stops && condition.stop_is_needed &&
-                             !condition.stop_is_requested && !has_begun();
-  if (!may_be_spared) return VictimStep::kStop;
-  return is_kept_by_budget(mirror_, gang) ? VictimStep::kCancel : turn_.next(shared_, gang);
+  // The scheduler may choose the gang again at once.
+  progress_.since(Wait::kStop) = 0;
+  end_stop();
+  return order;
 }
 
 /// The gang keeps the slots of these pods until they are gone or overdue.
@@ -140,20 +111,18 @@ Directive PodStopper::stop(const core::WorkloadState& gang, std::vector<const Po
   const auto running =
       std::count_if(pods.begin(), pods.end(), [](const Pod* pod) { return pod->runs(); });
   condition.stops = running > 0;
-  const VictimStep turn = step_of_victim(gang, condition);
-  if (turn == VictimStep::kWait) {
-    calls_.wake_at(calls_.now() + VictimTurn::kPause);
-    return {.holds = true};
-  }
-  if (turn == VictimStep::kCancel) condition.stop_is_needed = false;
+  is_over_ = running == 0;
+  const bool awaits_turn = is_victim(gang) && state(gang) < StopState::kSuspended &&
+                           !shared_.preemptions->may_stop(gang);
+  if (awaits_turn && state(gang) == StopState::kPending) return {.holds = true};
   condition.stop_is_blocked = !writer_.outcome().stop_refusal.empty();
   if (!condition.stop_is_blocked) marks_.set(Wait::kStop, -running, progress_);
-  if (gang.preempted) progress_.is_reclaimed = core::reclaims_quota(gang.preempted->reason);
-  condition.may_delete_pods = shared_.settings.reclaim_ignores_budgets && progress_.is_reclaimed &&
+  const bool is_reclaimed = gang.preempted && core::reclaims_quota(gang.preempted->reason);
+  condition.may_delete_pods = shared_.settings.reclaim_ignores_budgets && is_reclaimed &&
                               condition.stop_is_blocked && !writer_.outcome().stop_was_denied;
   const GangStep step = step_for(condition);
-  if (step == GangStep::kCancel) return cancellation(gang, condition.stop_is_blocked);
-  if (gang.stopped) return {.holds = true};
+  if (step == GangStep::kCancel) return {.cancels = true};
+  if (gang.stopped || awaits_turn) return {.holds = true};
   if (pods.empty()) {
     Directive out{.order = order_to(What::kStopped), .holds = true};
     if (gang.evicting) return out;
@@ -161,6 +130,7 @@ Directive PodStopper::stop(const core::WorkloadState& gang, std::vector<const Po
       out.order->facts.emplace(gang.facts).awaits_pods = true;  // Nothing may create them again.
     } else {
       // It asks for the lost slots again, and only the next report says whether pods need them.
+      // Other gangs would otherwise be told of evictions that are cancelled at once.
       out.order->facts.emplace(gang.facts).never_preempts = true;
     }
     return out;
@@ -183,9 +153,7 @@ Directive PodStopper::stop(const core::WorkloadState& gang, std::vector<const Po
     }
   }
   if (step == GangStep::kDeletePods) return {.holds = true, .remove = std::move(pods)};
-  const bool awaits_budgets = would_stop_in_vain(shared_, gang, condition);
-  if (awaits_budgets) calls_.wake_at(calls_.now() + kSecond);  // The other victims do not wake it.
-  if (step != GangStep::kUseEvictionApi || awaits_budgets) pods.clear();
+  if (step != GangStep::kUseEvictionApi) pods.clear();
   return {
       .holds = true, .suspends = running > 0 && condition.can_suspend, .evict = std::move(pods)};
 }
@@ -194,8 +162,7 @@ core::GangStep PodStopper::step_for(const core::StopCondition& condition) {
   const std::int64_t now = shared_.runtime.wall_time();
   const core::NextStep next = core::stop_step(
       condition, core::wait_limits(shared_.profile, shared_.settings.bind_timeout), now, progress_);
-  // The stop also depends on other gangs, which do not wake this one.
-  if (condition.stops) calls_.wake_at(calls_.now() + std::min(kSecond, next.due - now));
+  if (next.due != INT64_MAX) calls_.wake_at(calls_.now() + (next.due - now));
   return next.step;
 }
 

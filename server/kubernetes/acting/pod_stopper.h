@@ -4,8 +4,8 @@
 #pragma once
 
 #include "server/kubernetes/acting/directive.h"
+#include "server/kubernetes/acting/preemptions.h"
 #include "server/kubernetes/acting/slot_tracker.h"
-#include "server/kubernetes/acting/victim_turn.h"
 #include "server/kubernetes/acting/waits.h"
 #include "server/kubernetes/acting/workload_writer.h"
 
@@ -28,29 +28,20 @@ class PodStopper {
   Directive evicting(const core::WorkloadState& gang);
   /// No pod is being stopped any more.
   void end_stop() {
-    turn_ = {};
     marks_ = {};
     stopped_at_ = 0;
-    has_inherited_preemption_ = false;
+    is_over_ = false;
   }
-  /// The Gang of an earlier leader says that a preemptor takes its pods, but not which.
-  void inherit_preemption() { has_inherited_preemption_ = true; }
-  bool is_victim(const core::WorkloadState& gang) const {
-    return gang.evicting ? gang.eviction == core::EvictionReason::kPreempted
-                         : gang.shed && (gang.preempted || has_inherited_preemption_);
-  }
+  StopState state(const core::WorkloadState& gang) const;
+  /// Returns the order by which the gang keeps the pods that it was to lose.
+  core::GangOrder cancellation(const core::WorkloadState& gang);
 
-  bool has_begun() const { return progress_.since(core::Wait::kStop) != 0; }
-  /// Returns true if the stop of the pods that it loses can no longer be refused.
-  bool has_stopped() const { return stopped_at_ != 0; }
   /// Until this steady time the gang is no victim, because its last eviction was blocked.
   std::int64_t spared_until() const { return spared_until_; }
 
  private:
   std::optional<core::GangOrder> keep_used_slots(const core::WorkloadState& gang,
                                                  const std::vector<const Pod*>& pods);
-  Directive cancellation(const core::WorkloadState& gang, bool was_blocked);
-  VictimStep step_of_victim(const core::WorkloadState& gang, const core::StopCondition& condition);
   Directive stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
                  core::StopCondition condition);
   core::GangStep step_for(const core::StopCondition& condition);
@@ -61,11 +52,10 @@ class PodStopper {
   const WorkloadWriter& writer_;
   SlotTracker& slots_;
   core::GangProgress& progress_;
-  VictimTurn turn_;
   WaitMarks marks_;
   std::int64_t stopped_at_ = 0, spared_until_ = 0;
   int blocked_evictions_ = 0;
-  bool has_inherited_preemption_ = false;
+  bool is_over_ = false;  // None of the pods that it loses runs.
 };
 
 }  // namespace tessera::kubernetes

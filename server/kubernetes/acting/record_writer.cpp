@@ -66,13 +66,14 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
       write_record(*gang.workload, owners(*gang.workload), old, is_active(*gang.workload), text);
   request.lane = lane;
   has_written_ = true;
-  const auto answered = [this, text, admits = status.admission != nullptr](const Answer& answer) {
-    if (admits && (answer.rejected() || answer.code == 403)) {
+  const bool holds_room = status.admission || gang.promise;
+  const auto answered = [this, text, holds_room](const Answer& answer) {
+    if (holds_room && (answer.rejected() || answer.code == 403)) {
       refusal_ = "its Gang cannot be written: " + answer.message;
       ++refusals_;
     }
     if (!answer.ok()) return;
-    if (admits) forget_refusal();
+    if (holds_room) forget_refusal();
     // A webhook that changes the status must not cause a busy loop.
     if (current() != nullptr && current()->status == text) {
       rewrites_ = {};

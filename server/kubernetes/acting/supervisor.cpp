@@ -62,7 +62,6 @@ Supervisor::Supervisor(const Leadership& shared, Calls& calls, const WorkloadWri
   run_.progress = record->progress;
   run_.began = record->progress.ran;
   run_.inherited = true;
-  if (record->reason == core::reason_name(core::Reason::kPreempted)) stopper_.inherit_preemption();
 }
 
 void Supervisor::note_pod(const Pod& pod) {
@@ -119,20 +118,26 @@ core::GangFacts Supervisor::waiting_facts(const core::WorkloadState& gang) const
   return facts;
 }
 
-core::GangOrder Supervisor::back_off(const core::WorkloadState& gang) {
-  // The refusals for several victims of one preemption count once.
-  if (calls_.now() >= preempts_from_)
-    preempts_from_ = calls_.now() +
-                     doubled(10 * kSecond,
-                             2 * count_refusal(refused_preemptions_, preempts_from_, calls_.now()));
-  core::GangOrder report = report_of(gang.facts);
-  forbid_preemption(*report.facts);
-  return report;
+core::GangOrder Supervisor::give_up_preemption(const core::WorkloadState& gang,
+                                               const core::AbortCause& cause) {
+  // The scheduler hears of any other cause in this time, so that it does not repeat its choice.
+  constexpr std::int64_t kShortPause = 5 * kSecond;
+  const std::int64_t now = calls_.now();
+  if (now >= preempts_from_) {
+    why_aborted_ = cause.sentence;
+    if (now - preempts_from_ > kLongestPause) refused_preemptions_ = 0;
+    preempts_from_ =
+        now + (cause.is_lasting ? doubled(10 * kSecond, 2 * std::int64_t{refused_preemptions_++})
+                                : kShortPause);
+  }
+  core::GangOrder order = order_to(What::kEndPromise);
+  forbid_preemption(order.facts.emplace(gang.facts));
+  return order;
 }
 
 std::string Supervisor::why_it_spares_others(const core::WorkloadState& gang) const {
   if (calls_.now() < preempts_from_)
-    return "; it preempts nobody for a while, because an eviction was refused";
+    return "; it preempts nobody for a while, because " + std::string(why_aborted_);
   return lacks_pods(mirror_, gang, gang.facts) ? "; it preempts nobody until its pods exist" : "";
 }
 
@@ -167,7 +172,6 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   stopper_.end_stop();
   if (Directive lost = lost_room(gang); !lost.protect.empty()) return lost;
 
-  run_.progress.is_reclaimed = false;
   if (!slots_.result().opens) run_.openings = 0;
   core::GangCondition condition =
       condition_of(mirror_, gang, slots_, census_, run_.progress, shared_.profile);

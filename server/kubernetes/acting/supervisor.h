@@ -18,6 +18,7 @@ class Supervisor {
   const Census& census() const { return census_; }
   const core::GangProgress& progress() const { return run_.progress; }
   bool began() const { return run_.began; }
+  PodStopper& stopper() { return stopper_; }
   const PodStopper& stopper() const { return stopper_; }
   void note_pod(const Pod& pod);
   /// The admission that it has looked after has ended.
@@ -33,8 +34,9 @@ class Supervisor {
   /// Applies the rows of the table that do not depend on a wait.
   Directive withdrawal(const core::WorkloadState& gang, const std::string& denial);
   Directive evicting(const core::WorkloadState& gang);
-  /// Returns the order by which the gang preempts nobody for a while.
-  core::GangOrder back_off(const core::WorkloadState& gang);
+  /// Returns the order by which the gang loses its promise, and preempts nobody for a while.
+  core::GangOrder give_up_preemption(const core::WorkloadState& gang,
+                                     const core::AbortCause& cause);
   /// Returns the end of a message about a waiting gang with GangFacts::never_preempts.
   std::string why_it_spares_others(const core::WorkloadState& gang) const;
 
@@ -83,6 +85,7 @@ class Supervisor {
   bool may_adopt_record_;
   int false_starts_ = 0, refused_preemptions_ = 0;
   std::int64_t preempts_from_ = 0;
+  std::string_view why_aborted_;
   /// This identifies the pods that have repeatedly been unable to use their nodes.
   std::optional<std::uint64_t> unplaced_pods_;
 };

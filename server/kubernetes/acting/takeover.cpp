@@ -92,6 +92,49 @@ void restore_finished_ranks(const GangRecord& record, const core::Workload& work
   for (const auto& [name, each] : finished) facts.finished.push_back(each);
 }
 
+/// Finds the gang for which an earlier leader began to evict a victim.
+class EarlierPreemptors {
+ public:
+  EarlierPreemptors(const Mirror& mirror,
+                    const std::unordered_map<std::string, live::GangPtr>& gangs)
+      : mirror_(mirror) {
+    if (std::ranges::none_of(mirror.records(), [](const auto& each) {
+          return each.second.preempted_for.has_value();
+        }))
+      return;
+    for (const auto& [key, gang] : gangs)
+      by_id_[preemptor_id(gang->workload->key())] = gang->workload.get();
+    // A Gang of 0.10.0 names nobody. Of the gangs that wait for it, the highest one has the most
+    // rights.
+    for (const auto& [key, record] : mirror.records()) {
+      if (!gangs.contains(key)) continue;
+      const core::Workload* waiter = gangs.at(key)->workload.get();
+      for (const std::string& victim : record.awaited) {
+        const core::Workload*& first = by_victim_[victim];
+        if (first == nullptr || std::pair(-waiter->priority, waiter->created) <
+                                    std::pair(-first->priority, first->created))
+          first = waiter;
+      }
+    }
+  }
+
+  void complete(const GangRecord& victim, core::GangOrder& adoption) const {
+    const bool is_named = !victim.preemptor.empty();
+    const auto& known = is_named ? by_id_ : by_victim_;
+    const auto found = known.find(is_named ? victim.preemptor : adoption.workload);
+    if (!adoption.preempted || found == known.end()) return;
+    const core::Workload& preemptor = *found->second;
+    adoption.preempted->workload = preemptor.key();
+    adoption.preempted->origin = preemptor.origin.display();
+    const GangRecord* record = mirror_.record(record_name(preemptor));
+    adoption.preempted->is_successor = record != nullptr && record->is_successor;
+  }
+
+ private:
+  const Mirror& mirror_;
+  std::unordered_map<std::string, const core::Workload*> by_id_, by_victim_;
+};
+
 void adopt_from_predecessors(const Mirror& mirror,
                              const std::unordered_map<std::string, live::GangPtr>& gangs,
                              std::vector<core::Order>& orders) {
@@ -182,6 +225,7 @@ std::vector<core::Order> adoptions(const Mirror& mirror,
   std::int64_t last_term = 0;
   for (const auto& [key, record] : mirror.records()) last_term = std::max(last_term, record.term);
   std::vector<core::Order> orders;
+  const EarlierPreemptors preemptors(mirror, gangs);
   Booked booked;
   core::Ledger quota = mirror.queues().unused_quota();
   for (const auto& [released, term, key] : order) {
@@ -189,6 +233,7 @@ std::vector<core::Order> adoptions(const Mirror& mirror,
     const Members& members = mirror.members(gang.workload->uid);
     auto& adoption = std::get<core::GangOrder>(
         orders.emplace_back(adoption_of_record(mirror, mirror.records().at(key), gang)));
+    preemptors.complete(mirror.records().at(key), adoption);
     if (adoption.admission && adoption.evicting && released) add_quota(*adoption.admission, quota);
     if (!adoption.admission || adoption.evicting) continue;
     const auto held = std::make_shared<core::Admission>(

@@ -43,9 +43,9 @@ Asked add_served(const CallApi& call, const std::string& group, const std::strin
 /// user who may not read the definition learns of no field.
 Asked check_gang_definition(const CallApi& call, Discovery& found) {
   constexpr std::string_view kStatusFields[] = {
-      "admission",    "lostNode", "message",        "phase", "pods",   "predecessor",
-      "provisioning", "queue",    "racks",          "ready", "reason", "recovering",
-      "requeueState", "restarts", "selectorHashes", "term"};
+      "admission",  "lostNode",     "message",  "phase",          "pods",  "predecessor",
+      "preemptor",  "provisioning", "queue",    "racks",          "ready", "reason",
+      "recovering", "requeueState", "restarts", "selectorHashes", "term"};
   reader::Document definition;
   Asked got = get_document(
       call, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gangs.tessera.dev",

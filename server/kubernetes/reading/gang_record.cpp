@@ -5,8 +5,10 @@
 #include <array>
 #include <cctype>
 #include <nlohmann/json.hpp>
+#include <ranges>
 #include <set>
 
+#include "actors/capacity/state_hash.h"
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/drafts/shapes.h"
 #include "ingest/fields/api_names.h"
@@ -58,7 +60,6 @@ void read_progress(Value written, GangRecord& out) {
   out.progress.size = written["size"].integer().value_or(0);
   out.progress.former_size = written["formerSize"].integer().value_or(0);
   out.progress.ran = written["ran"].text() == "true";
-  out.progress.is_reclaimed = written["reclaimed"].text() == "true";
   out.started = written["started"].text() == "true";
   out.admitted_limit = core::limit_of_seconds(written["limitSeconds"].integer());
   out.max_exec_time = core::limit_of_seconds(written["maxExecTimeSeconds"].integer());
@@ -103,9 +104,32 @@ Json progress_json(const GangStatus& status, const core::WorkloadState& gang) {
   if (gang.facts.admitted_limit > 0) out["limitSeconds"] = gang.facts.admitted_limit / kSecond;
   if (status.progress.former_size > 0) out["formerSize"] = status.progress.former_size;
   if (status.progress.ran) out["ran"] = true;
-  if (status.progress.is_reclaimed) out["reclaimed"] = true;
   if (status.started) out["started"] = true;
   return out;
+}
+
+Json preemptor_json(const core::WorkloadState& gang, const core::PreemptedBy& preemptor) {
+  Json out{{"reason", core::preemption_name(preemptor.reason)}};
+  if (!preemptor.workload.empty()) out["id"] = preemptor_id(preemptor.workload);
+  if (preemptor.workload.starts_with(gang.workload->namespace_name + "/"))
+    out["name"] = preemptor.origin;
+  return out;
+}
+
+/// A Gang of 0.10.0 lacks status.preemptor, and has the reason only in its message.
+std::optional<core::PreemptionReason> preemption_in(Value status) {
+  using enum core::PreemptionReason;
+  const std::string_view written = status["preemptor"]["reason"].text();
+  const bool was_reclaimed = status["requeueState"]["progress"]["reclaimed"].text() == "true";
+  const bool was_preempted = status["reason"].text() == core::reason_name(core::Reason::kPreempted);
+  if (!status["admission"] || (written.empty() && !was_reclaimed && !was_preempted))
+    return std::nullopt;
+  for (const auto [i, name] : std::views::enumerate(core::kPreemptionReasons)) {
+    if (written.empty() ? status["message"].text().contains("(" + std::string(name) + ")")
+                        : written == name)
+      return static_cast<core::PreemptionReason>(i);
+  }
+  return was_reclaimed ? kInCohortReclamation : kInClusterQueue;
 }
 
 core::EvictionReason eviction_named(const std::string& name) {
@@ -155,6 +179,9 @@ GangRecord record_of(Value object) {
     out.suspect_nodes.emplace_back(node.text());
   for (Value key = status["requeueState"]["promise"]["waitsFor"].first(); key; key = key.next())
     out.awaited.emplace(key.text());
+  out.is_successor = status["predecessor"]["outcome"].text() == "Continued";
+  out.preempted_for = preemption_in(status);
+  out.preemptor = status["preemptor"]["id"].text();
   out.cluster_queue = status["admission"]["clusterQueue"].text();
   for (Value each = status["admission"]["podSetAssignments"].first(); each; each = each.next()) {
     std::string text;
@@ -173,6 +200,8 @@ Name record_name(const std::string& namespace_name, const core::Origin& origin) 
   if (!ingest::object_name_faults(base).empty()) base = ingest::dns_label(base);
   return {namespace_name, ingest::with_hash(base, identity)};
 }
+
+std::string preemptor_id(const std::string& key) { return std::to_string(core::text_hash(key)); }
 
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
                         std::int64_t term, std::int64_t protected_gpus,
@@ -195,6 +224,8 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     if (live::engine_form(gang)->has_protected_size(protected_gpus)) out["recovering"] = true;
   }
   if (gang.predecessor) out["predecessor"] = output::predecessor_json(*gang.predecessor);
+  if (gang.preempted && (gang.evicting || gang.shed))
+    out["preemptor"] = preemptor_json(gang, *gang.preempted);
   if (provisioning.number > 0) out["provisioning"] = attempt_json(provisioning);
   if (!gang.finished()) out["ready"] = std::to_string(status.ready) + "/" + std::to_string(wanted);
   if (status.racks > 0) out["racks"] = status.racks;
@@ -307,6 +338,8 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   out.shed = admission_in(requeue["shed"]);
   out.evicting = record.phase == RecordPhase::kEvicting;
   out.reason = eviction_named(record.reason);
+  if (record.preempted_for && (out.evicting || out.shed))
+    out.preempted.emplace().reason = *record.preempted_for;
   out.requeues = std::clamp<std::int64_t>(requeue["count"].integer().value_or(0), 0, INT32_MAX);
   out.requeue_at = ingest::parse_timestamp(requeue["requeueAt"].text()).value_or(INT64_MIN);
   if (record.provisioning.has_failed())

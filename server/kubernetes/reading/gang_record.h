@@ -36,7 +36,10 @@ struct GangRecord {
   core::GangProgress progress;
   std::vector<std::string> suspect_nodes;
   std::set<std::string> awaited;  // These are the keys of the gangs that its promise waits for.
-  bool started = false, in_repair = false;
+  /// This is set if the gang loses pods to a preemptor.
+  std::optional<core::PreemptionReason> preempted_for;
+  std::string preemptor;  // This is its preemptor_id().
+  bool started = false, in_repair = false, is_successor = false;
   std::int64_t term = 0, max_exec_time = 0, admitted_limit = 0;
   ProvisioningAttempt provisioning;
   std::uint64_t seen = 0;  // Mirror::tick() when this version was read
@@ -49,6 +52,10 @@ Name record_name(const std::string& namespace_name, const core::Origin& origin);
 inline Name record_name(const core::Workload& workload) {
   return record_name(workload.namespace_name, workload.origin);
 }
+
+/// Identifies the gang of that Workload::key() in a victim's Gang. Its name is not shown to the
+/// users of other namespaces.
+std::string preemptor_id(const std::string& key);
 
 struct GangStatus {
   RecordPhase phase = RecordPhase::kNone;

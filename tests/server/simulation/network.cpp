@@ -15,6 +15,12 @@ Answer pretend_fence(FakeApiServer& server, const Request& request) {
   return {200, pod.dump()};
 }
 
+void raise_budget(std::string& event) {
+  constexpr std::string_view kKey = R"("disruptionsAllowed":)";
+  if (const std::size_t at = event.find(kKey); at != std::string::npos)
+    event.insert(at + kKey.size(), "10");
+}
+
 /// The Gang is stored with another value than the one that was written.
 void change_racks(std::string& body) {
   constexpr std::string_view kKey = R"("racks":)";
@@ -151,7 +157,8 @@ void Connection::open_watch(std::uint64_t id, const Request& request) {
     stream->last_delivery = std::max(stream->last_delivery, loop_.now() + latency() + lag);
     return stream->last_delivery - loop_.now();
   };
-  const auto send_line = [=, this](const std::string& line) {
+  const auto send_line = [=, this](std::string line) {
+    if (network_.bug == PlantedBug::kWholeBudget) raise_budget(line);
     stream->open = stream->open && open_.contains(id) && !network_.silent_watches;
     if (!stream->open) return false;
     stream->open = !fails(network_.rates.broken_watch);

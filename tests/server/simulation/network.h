@@ -31,7 +31,7 @@ enum class PlantedBug : std::uint8_t {
   // These break guarantee 3.
   kEvictsAtTakeover,    // A new leader evicts the running gangs.
   kIgnoresSpares,       // An open slot fits no node.
-  kWholeBudget,         // Each victim gets the whole disruption budget.
+  kWholeBudget,         // A disruption budget is taken to let all its pods stop.
   kDisplacesProtected,  // The protected size is taken to be one node larger.
   kDisplacesHigher,     // All priorities are taken to be equal.
   kReusesHandover,      // A handover that was taken is offered again.

@@ -44,13 +44,6 @@ void plant(PlantedBug bug, live::Manifest& copy) {
 
 void plant(PlantedBug bug, server::Commit& commit) {
   for (auto& [before, after] : commit.gangs) {
-    if (bug == PlantedBug::kWholeBudget && after) {
-      const auto as_reported = std::make_shared<core::WorkloadState>(*after);
-      for (core::BudgetUse& each : as_reported->facts.budgets)
-        each.name.resize(each.name.find(' '));
-      as_reported->preempted.reset();  // The connector would count one preemptor's victims again.
-      after = as_reported;
-    }
     if (bug != PlantedBug::kNoReason || !after || after->reason != core::Reason::kQuota) continue;
     const auto silent = std::make_shared<core::WorkloadState>(*after);
     silent->reason = core::Reason::kNone;
@@ -174,23 +167,6 @@ void Replica::write(std::vector<api::Write> writes, std::size_t,
   end_turn();
 }
 
-/// Gives each gang a budget of its own, which allows as much as the shared one.
-void Replica::split_budgets(std::vector<core::Order>& orders) {
-  for (core::Order& any : orders) {
-    if (const auto* budgets = std::get_if<core::BudgetChanges>(&any)) {
-      for (const core::BudgetCount& each : budgets->counts) core::set_count(each, budget_counts_);
-    }
-    auto* order = std::get_if<core::GangOrder>(&any);
-    if (order == nullptr || !order->facts) continue;
-    for (core::BudgetUse& each : order->facts->budgets)
-      own_budgets_.insert(each.name += " of " + order->workload);
-  }
-  core::BudgetCounts counts;
-  for (const std::string& name : own_budgets_)
-    counts[name] = core::count_of(budget_counts_, name.substr(0, name.find(' ')));
-  if (!counts.empty()) orders.emplace_back(core::order_with(counts));
-}
-
 void Replica::order(std::vector<core::Order> orders, std::optional<server::Visibility> lead,
                     std::function<void(bool)> done) {
   std::erase_if(orders, [this](const core::Order& any) {
@@ -201,7 +177,6 @@ void Replica::order(std::vector<core::Order> orders, std::optional<server::Visib
   for (core::Order& any : orders) {
     if (auto* order = std::get_if<core::GangOrder>(&any)) plant(network_.bug, *order);
   }
-  if (network_.bug == PlantedBug::kWholeBudget) split_budgets(orders);
   if (lead) check_takeover();
   network_.orders += std::ssize(orders);
   intake_->order(orders, lead, process_.wall_time());

@@ -56,7 +56,6 @@ class Replica final : private kubernetes::SchedulerPort {
   void summarize(std::set<std::string>, std::function<void(Texts)> done) override { done({}); }
 
   void note_lease(const Json& before, const Json& after);
-  void split_budgets(std::vector<core::Order>& orders);
   void check_takeover();
   void tick();
   void end_turn();
@@ -75,8 +74,6 @@ class Replica final : private kubernetes::SchedulerPort {
   server::Scheduler* scheduler_ = nullptr;  // The intake owns it.
   std::int64_t engines_ = 0;
   std::map<std::string, std::string> released_before_;  // These are names and uids of pods.
-  core::BudgetCounts budget_counts_;  // Only split_budgets() uses this and the next.
-  std::set<std::string> own_budgets_;
   bool writable_ = true;
   kubernetes::Connector connector_{{process_, api_, lease_api_, *this, metrics_},
                                    options_.settings};

@@ -14,7 +14,6 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
     kMayPreempt{"victim", "a Workload has a lower priority, or its queue borrows"},
-    kPromiseUnseen{"victim", "no Gang has shown the promise that awaited the victim", 0.1},
     kChargeUnseen{"victim", "a decision that no Gang shows yet uses the quota", 0.2},
     kPreemptorChanged{"stop", "the preemptor is changed, held or denied before its promise ends",
                       4},
@@ -37,15 +36,6 @@ std::string workload_of(const std::string& key) {
   return rest.substr(0, rest.find('-'));
 }
 
-/// Each pod of a Deployment is a gang. Returns the pod that an eviction's message names, if any.
-std::optional<std::string> single_pod_in(const std::string& message) {
-  constexpr std::string_view kPrefix = "ml/pod-";
-  const std::size_t key = message.find(kPrefix);
-  if (key == std::string::npos) return std::nullopt;
-  const std::size_t begin = key + kPrefix.size();
-  return message.substr(begin, message.find(' ', begin) - begin);
-}
-
 }  // namespace
 
 StopChecker::StopChecker(Network& network, Workloads& workloads, ClusterPast& past, bool holds_room)
@@ -65,11 +55,6 @@ void StopChecker::follow_gang(const Json& before, const Json& after) {
     old->second.has_ended = !stops(after);
   if (!stops(after)) return;
   Statement& stated = statements_[owner_of(after)];
-  // A new leader continues the eviction, but does not know for which gang it is.
-  const bool continues_displacement =
-      stops(before) && stated.message.ends_with("(Repair)") &&
-      text(status, {"message"}).ends_with("evicted for another gang");
-  if (continues_displacement) return;
   std::set<std::string> nodes = stops(before) ? stated.nodes : std::set<std::string>{};
   for (const Json* held :
        {&admission_of(after), &field(status, {"requeueState", "shed", "admission"})}) {
@@ -411,10 +396,6 @@ void StopChecker::check_need(const std::string& victim, const std::string& preem
   if (std::any_of(stated.nodes.begin(), stated.nodes.end(), is_promised))
     return network_.pass(kNodeNeeded);
   if (lacked_quota_[preemptor] >= stated.horizon) return network_.pass(kQuotaNeeded);
-  const std::set<std::string> awaited =
-      awaited_[single_pod_in(stated.message).value_or(preemptor)].since(stated.began - Lag::kUsual);
-  const auto is_victim = [&](const std::string& key) { return workload_of(key) == victim; };
-  if (std::none_of(awaited.begin(), awaited.end(), is_victim)) return network_.pass(kPromiseUnseen);
   const bool is_quota_used_up = !past_.has_own_quota(*past_.workload(preemptor).queues.begin(),
                                                      stated.slots[0].gpus, past_.charged_gpus());
   if (is_quota_used_up && network_.lag.is_raised()) return network_.pass(kChargeUnseen);

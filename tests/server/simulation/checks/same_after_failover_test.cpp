@@ -230,6 +230,27 @@ std::vector<FailoverState> states_of_preemptors() {
          s.loop.after(60 * kSecond, [&s] { s.allow_all(); });
        },
        "urgent Waiting Preempting 0; low Admitted Preempted 4;"},
+      {"HasOnlyProposedItsPreemption",
+       [](Scene& s) {
+         s.options.profile = "default";
+         s.start_elastic_victim();
+         s.refuse({"waitsFor"}, 503);
+         s.add_job(Scene::urgent(4));
+         s.loop.after(50 * kSecond, [&s] { s.allow_all(); });
+       },
+       "urgent Waiting TopologyFit 0; low Evicting Preempted 4;"},
+      {"StopsAVictimThatHasABudget",
+       [](Scene& s) {
+         s.options.profile = "default";
+         s.workloads.add_budget("low", 4);
+         s.add_stateful_set({"low", 4});
+         s.serve(s.options);
+         s.run(10);
+         s.refuse({"/eviction"}, 503);
+         s.add_job(Scene::urgent(4));
+         s.loop.after(45 * kSecond, [&s] { s.allow_all(); });
+       },
+       "urgent Waiting Preempting 0; low Evicting Preempted 4;"},
       {"IsPatient",
        [](Scene& s) {
          s.options.profile = "patient";
