@@ -121,6 +121,7 @@ struct GangShape {
   std::map<const PodObject*, std::size_t> role_of_pod;  // These pods need no such label.
   bool last_role_takes_rest = false;                    // else a pod of no role is refused
   bool flat_in_kai = false;                             // KAI has no subGroups for its roles
+  bool starts_in_turn = false;  // The pods of some roles are created only when others have run.
   /// Adds what the controller adds besides the labels of role and index. May be empty.
   std::function<void(const core::Origin&, ExpectedPod&)> describe;
 };

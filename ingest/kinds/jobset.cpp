@@ -91,6 +91,12 @@ void note_kai_requests(Reading& in, const ReplicatedJob& job) {
   }
 }
 
+bool starts_in_turn(const Cursor& spec, const std::vector<ReplicatedJob>& jobs) {
+  return spec.value["startupPolicy"]["startupPolicyOrder"].text() == "InOrder" ||
+         std::ranges::any_of(jobs,
+                             [](const auto& job) { return job.at.value["dependsOn"].size() > 0; });
+}
+
 /// The controller makes one group for the set, or for each replicated job if they start in turn.
 /// `replicatedJobs` names other groups.
 void read_scheduling(Reading& in, const Cursor& spec, std::vector<ReplicatedJob>& jobs) {
@@ -98,11 +104,7 @@ void read_scheduling(Reading& in, const Cursor& spec, std::vector<ReplicatedJob>
   const Cursor scheduling = spec.map("scheduling");
   if (!scheduling) return;
   const std::vector<Cursor> entries = scheduling.list("replicatedJobs");
-  const bool starts_in_turn =
-      spec.value["startupPolicy"]["startupPolicyOrder"].text() == "InOrder" ||
-      std::any_of(jobs.begin(), jobs.end(),
-                  [](const auto& job) { return job.at.value["dependsOn"].size() > 0; });
-  if (entries.empty() && starts_in_turn) {
+  if (entries.empty() && starts_in_turn(spec, jobs)) {
     for (std::size_t i = 0; i < jobs.size(); ++i)
       in.native_groups.push_back({scheduling, {i}, kSource});
   } else if (entries.empty() || scheduling["schedulingConstraints"]) {
@@ -218,6 +220,7 @@ std::vector<ReplicatedJob> read_replicated_jobs(Reading& in, const Cursor& spec)
 GangShape jobset_shape(Reading& in, const std::vector<ReplicatedJob>& jobs) {
   GangShape shape;
   shape.role_label = kReplicatedJobLabel;
+  shape.starts_in_turn = starts_in_turn(in.root["spec"], jobs);
   std::set<std::string> later;
   std::int64_t groups = 0;
   for (const ReplicatedJob& job : jobs) {

@@ -287,6 +287,7 @@ void read_leader_worker_set(Reading& in) {
       size.value.integer() == 0 && in.pods.empty())
     return size.warn("makes no gang: LWS needs a size of at least 1");
   const SharedShape shape = lws_shape(in, spec);
+  shape->starts_in_turn = spec.value["startupPolicy"].text() == "LeaderReady";
   std::int64_t replicas = lws_replicas(spec, in.root.value);
   replicas = in.findings.invalid.empty() ? checked_replicas(spec["replicas"], replicas, *shape) : 1;
   std::map<std::int64_t, SharedShape> by_size{

@@ -110,6 +110,7 @@ void take_marks(const GangDraft& gang, Linked& linked) {
   linked.marks.suspended = gang.progress.suspended;
   linked.marks.has_random_name = gang.has_random_name;
   linked.marks.is_ending = gang.is_ending;
+  linked.marks.starts_in_turn = gang.shape && gang.shape->starts_in_turn;
   linked.marks.managed = linked.marks.managed || is_managed(gang);
   // A gang of a KAI Queue gets a default class instead, as it does in KAI.
   linked.marks.lacks_priority_class = gang.kueue.lacks_class && !linked.workload.queue_is_kai;

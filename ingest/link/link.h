@@ -28,6 +28,7 @@ struct JobMarks {
   /// stands for the nodes without a pool.
   std::optional<std::string> node_pool = {};
   bool has_random_name = false, is_ending = false;  // GangDraft describes these.
+  bool starts_in_turn = false;                      // GangShape describes this.
 };
 
 /// What the pod of a seat asks for, before its claims are counted.

@@ -77,6 +77,22 @@ void exempt_added_resources(const core::ClusterQueueRecord& queue,
   }
 }
 
+/// The pods of a later role show their tolerations only after the gang is admitted. Until then,
+/// they are taken to get those that the plugin ExtendedResourceToleration adds.
+void assume_tolerations(const std::set<std::string_view>& seen, core::Workload& workload) {
+  for (solver::PodSet& pods : workload.gang.pod_sets) {
+    if (seen.contains(pods.name)) continue;
+    for (const topology::Amount& each : pods.request) {
+      if (!each.resource.view().contains('/')) continue;
+      pods.filter.tolerations.push_back({each.resource,
+                                         topology::TolerationOperator::kExists,
+                                         {},
+                                         topology::TaintEffect::kNoSchedule,
+                                         {}});
+    }
+  }
+}
+
 void settle_seats(ReadContext& context, const config::Settings& settings, LinkedWorkloads& linked) {
   std::map<std::size_t, std::map<std::string_view, std::size_t>>
       positions;  // by workload and pod set
@@ -143,6 +159,13 @@ void settle_managed_gangs(ReadContext& context, const config::Settings& settings
     if (linked.marks[i].managed) check_device_claims(context.inventory.workloads[i]);
   }
   settle_seats(context, settings, linked);
+  std::map<std::size_t, std::set<std::string_view>> with_pods;  // pod sets by workload
+  for (std::size_t i = 0; i < linked.seats.size(); ++i) {
+    const std::size_t workload = linked.seated[i].workload;
+    if (linked.marks[workload].starts_in_turn) with_pods[workload].insert(linked.seats[i].pod_set);
+  }
+  for (const auto& [workload, seen] : with_pods)
+    assume_tolerations(seen, context.inventory.workloads[workload]);
   for (std::size_t i = 0; i < context.inventory.pods.size(); ++i) {
     if (!context.inventory.pods[i].charge) continue;
     core::PodRecord& pod = context.inventory.pods.edit(i);

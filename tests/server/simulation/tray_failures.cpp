@@ -88,8 +88,6 @@ Json TrayFailures::long_job() const {
   Json& pod = job["spec"]["template"];
   pod["metadata"]["annotations"][kForceAnnotation] = "true";
   pod["spec"]["nodeSelector"][kHealthLabel] = "ok";
-  // These workers do not exist at the admission, so only their template shows their tolerations.
-  if (site_.kind == Kind::kJobSetWithInitializers) tolerate_gpu_nodes(pod);
   pod["spec"]["resourceClaims"][0] = {{"name", "channel"},
                                       {"resourceClaimTemplateName", "channel"}};
   pod["spec"]["containers"][0]["resources"]["claims"][0]["name"] = "channel";
