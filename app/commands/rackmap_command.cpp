@@ -20,7 +20,8 @@ constexpr const char* kRackmapExamples =
     "Examples:\n"
     "  tessera rackmap -C dump/                  what runs now\n"
     "  tessera rackmap -C dump/ -f jobs/         after the jobs have been placed\n"
-    "  tessera rackmap -C dump/ --by gang        who holds which host\n";
+    "  tessera rackmap -C dump/ --by gang        who holds which host\n"
+    "  tessera rackmap --live --by queue         who holds which rack\n";
 
 struct RackmapFlags {
   RunFlags run;
@@ -82,6 +83,7 @@ int rackmap(const RackmapFlags& flags) {
   engine.reserve_for(session.input->waiting_state);
 
   const output::MapBy by = flags.by == "gang"     ? output::MapBy::kGang
+                           : flags.by == "queue"  ? output::MapBy::kQueue
                            : flags.by == "health" ? output::MapBy::kHealth
                                                   : output::MapBy::kGpus;
   const auto censuses =
@@ -111,8 +113,10 @@ void add_rackmap(CLI::App& app, Run& run) {
   add_watch_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_profile_flag(*command, flags->input);
-  command->add_option("--by", flags->by, "Show each host's GPUs in use, its gang, or its health")
-      ->check(CLI::IsMember({"gpus", "gang", "health"}));
+  command
+      ->add_option("--by", flags->by,
+                   "Show each host's GPUs in use, its gang, its queue, or its health")
+      ->check(CLI::IsMember({"gpus", "gang", "queue", "health"}));
   command->add_option("--level", flags->level,
                       "Print one line for each domain of this level (default: the rack, or else "
                       "the level above the host)");

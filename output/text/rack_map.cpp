@@ -4,12 +4,14 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <ranges>
 #include <string_view>
 #include <vector>
 
 #include "output/text/table.h"
 #include "topology/closed_cells.h"
 #include "topology/text/printable.h"
+#include "topology/text/wording.h"
 
 namespace tessera::output {
 namespace {
@@ -18,7 +20,7 @@ constexpr char kCordoned = '-', kDown = 'x', kDegraded = '!', kFree = '.', kMore
                kOthers = '#', kSpare = 'r', kOwned = '=', kReserved = '~';
 constexpr std::string_view kLetters = "abcdefghijklmnopqstuvwyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-/// Letters name workloads, except 'x' and 'r'.
+/// Letters name workloads or queues, except 'x' and 'r'.
 bool is_letter(char mark) {
   return mark != kDown && mark != kSpare && std::isalpha(static_cast<unsigned char>(mark));
 }
@@ -42,7 +44,7 @@ class RackMap {
                  {"USE"},
                  {"FREE", Align::kRight},
                  {"WHOLE", Align::kRight},
-                 {"START 16/8/4/1"}});
+                 {by_ == MapBy::kQueue ? "HOSTS OF WORKLOADS" : "START 16/8/4/1"}});
     for (const Domain& domain : shown.domains) table.add(row(domain));
     std::string text = table.text(headers);
     return headers ? with_legend(text) : text;
@@ -61,43 +63,72 @@ class RackMap {
             std::to_string(domain.devices - domain.free) + "/" + std::to_string(domain.devices),
             std::to_string(domain.free),
             std::to_string(domain.whole),
-            starts};
+            by_ == MapBy::kQueue ? holders_of(domain) : starts};
   }
+
+  /// Names those with the most hosts. A shared host counts for one of its workloads.
+  std::string holders_of(const Domain& domain) const {
+    constexpr std::size_t kMostNamed = 3;
+    std::map<std::size_t, std::int64_t> hosts;  // by workload
+    for (const std::size_t position : domain.hosts)
+      ++hosts[uses_[index(census_.hosts[position].node)].workload];
+    hosts.erase(HostUse::kNobody);
+    std::vector<std::pair<std::int64_t, std::string>> holders;
+    for (const auto& [position, count] : hosts) {
+      const core::Workload& workload = cluster_.workload(position);
+      holders.emplace_back(-count, workload.namespace_name + "/" + workload.origin.display());
+    }
+    std::ranges::sort(holders);
+    std::vector<std::string> parts;
+    for (const auto& [minus, name] : holders | std::views::take(kMostNamed))
+      parts.push_back(std::to_string(-minus) + " " + printable(name));
+    if (holders.size() > kMostNamed)
+      parts.push_back("and " + std::to_string(holders.size() - kMostNamed) + " more");
+    return parts.empty() ? "-" : joined(parts);
+  }
+
+  bool shows_holders() const { return by_ == MapBy::kGang || by_ == MapBy::kQueue; }
 
   char mark(const Host& host) {
     const HostUse& use = uses_[index(host.node)];
     if (use.health == HostUse::Health::kDown) return seen(kDown, "down");
     if (use.health == HostUse::Health::kCordoned) return seen(kCordoned, "cordoned");
-    if (by_ != MapBy::kGang && use.health == HostUse::Health::kDegraded)
+    if (!shows_holders() && use.health == HostUse::Health::kDegraded)
       return seen(kDegraded, "degraded");
     const std::int64_t used = host.devices - host.free;
     if (by_ == MapBy::kHealth) return seen(kFree, "healthy");
-    if (used == 0 && (by_ != MapBy::kGang || use.workload == HostUse::kNobody)) {
+    if (used == 0 && (!shows_holders() || use.workload == HostUse::kNobody)) {
       if (use.hold == HostUse::Hold::kReserved) return seen(kReserved, "reserved");
       if (use.hold == HostUse::Hold::kSpare)
         return seen(kSpare, std::string(closure_text(topology::Closure::kSpare)));
       if (use.hold == HostUse::Hold::kExclusive)
         return seen(kOwned, std::string(closure_text(topology::Closure::kExclusive)));
     }
-    if (by_ == MapBy::kGang) return gang(use, used);
+    if (shows_holders()) return holder(use, used);
     if (used == 0) return seen(kFree, "free");
     if (used > 9) return seen(kMore, "more than 9 in use");
     return static_cast<char>('0' + used);
   }
 
-  char gang(const HostUse& use, std::int64_t used) {
+  char holder(const HostUse& use, std::int64_t used) {
     if (use.workload == HostUse::kNobody) {
       return used > 0 ? seen(kPods, "other pods") : seen(kFree, "free");
     }
-    if (use.several) return seen(kMore, "several");
-    const std::size_t workload = use.workload;
-    auto letter = letters_.find(workload);
-    if (letter == letters_.end()) {
-      if (letters_.size() == kLetters.size()) return seen(kOthers, "other gangs");
-      letter = letters_.emplace(workload, kLetters[letters_.size()]).first;
-      seen(letter->second, cluster_.workload(workload).origin.display());
+    if (by_ == MapBy::kQueue) {
+      const std::string queue = use.queue.str();
+      return letter_of(queue, queue.empty() ? "no queue" : queue, "other queues");
     }
-    return letter->second;
+    if (use.several) return seen(kMore, "several");
+    return letter_of(std::to_string(use.workload), cluster_.workload(use.workload).origin.display(),
+                     "other gangs");
+  }
+
+  /// `others` is the meaning of the mark that remains when all letters are in use.
+  char letter_of(const std::string& key, const std::string& name, const char* others) {
+    if (const auto known = letters_.find(key); known != letters_.end()) return known->second;
+    if (letters_.size() == kLetters.size()) return seen(kOthers, others);
+    const char letter = kLetters[letters_.size()];
+    return seen(letters_[key] = letter, name);
   }
 
   char seen(char mark, const std::string& meaning) {
@@ -148,7 +179,7 @@ class RackMap {
   const Census& census_;
   MapBy by_;
   std::vector<HostUse> uses_;
-  std::map<std::size_t, char> letters_;               // by workload
+  std::map<std::string, char> letters_;               // by workload or queue
   std::vector<std::pair<char, std::string>> legend_;  // in order of appearance
 };
 

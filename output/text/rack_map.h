@@ -11,6 +11,7 @@ namespace tessera::output {
 enum class MapBy {
   kGpus,    // digit: devices in use
   kGang,    // letter: the workload that holds it
+  kQueue,   // letter: its queue; a further column names the workloads of each domain
   kHealth,  // only what is wrong
 };
 

@@ -94,6 +94,13 @@ TEST(Rackmap, GangsHaveLettersAndHealthHasNoDigits) {
   EXPECT_THAT(tessera(health).out, HasSubstr("nvl-1  ....-......!......"));
 }
 
+TEST(Rackmap, QueuesHaveLettersAndEachRackNamesItsWorkloads) {
+  const Answer map = tessera(
+      {"rackmap", "-C", kNodes, "-C", kSetup, "-f", kJobSet, "--ignore-quota", "--by", "queue"});
+  EXPECT_THAT(map.out, testing::ContainsRegex(
+                           "nvl-1  aaaa-aaaaaa.aaaaaa .* 16 [a-z-]+/jobset/pretrain-70b-r3"));
+}
+
 TEST(Rackmap, LevelIsChosenByNameAndAWrongOneIsNamed) {
   const Answer zone = tessera({"rackmap", "-C", kNodes, "-C", kSetup, "--level", "zone"});
   EXPECT_THAT(zone.out, HasSubstr("ZONE"));

@@ -312,6 +312,7 @@ TEST(Printed, NothingOfTheInputIsPrintedRaw) {
       {"schedule", "-C", state, "-f", request, "-o", "name"},
       {"explain", "-C", state, "-f", request, "pod/x"},
       {"rackmap", "-C", state, "-f", request, "--by", "gang"},
+      {"rackmap", "-C", state, "-f", request, "--by", "queue"},
       {"topology", "show", "-C", state},
       {"validate", "-C", state, "-f", request},
   };
