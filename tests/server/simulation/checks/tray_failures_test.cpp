@@ -124,6 +124,22 @@ TEST_F(DeadTray, NoPodIsForcedOnANodeThatAnswers) {
   EXPECT_FALSE(server.get("pods", pod).is_null());
 }
 
+TEST_F(DeadTray, NoPodIsForcedOnANodeThatIsOnlyNotReady) {
+  train({Trays::Kind::kJobSet});
+  const std::string node = trays->harm(Trays::Harm::kDeath);
+  while (stuck_on(node).empty()) run(1);
+  const std::string pod = stuck_on(node);
+  Json taints = field(server.get("nodes", node), {"spec", "taints"});
+  for (Json& each : taints) {
+    if (each["key"] == "node.kubernetes.io/unreachable")
+      each["key"] = "node.kubernetes.io/not-ready";
+  }
+  server.patch("nodes", node, {{"spec", {{"taints", taints}}}});
+  run(300);
+  EXPECT_EQ(stuck_on(node), pod);
+  EXPECT_EQ(events(pod), "");
+}
+
 TEST_F(DeadTray, WithoutTheSettingTheAnnotationGetsOneWarning) {
   train({Trays::Kind::kJobSet}, without_force);
   const std::string all = events("train");
