@@ -45,6 +45,7 @@ struct GangFacts {
   /// This is kInvalid if `held_by` is a write that the API server denies, and kAffinity if other
   /// pods keep a waiting gang from some nodes. Only explanations use it.
   Reason obstacle = Reason::kNone;
+  bool is_empty = false;  // It has been admitted for a while, but has too few pods to start.
 
   /// Returns false if Tessera cannot stop all pods of the gang at its time limit.
   bool can_stop() const;

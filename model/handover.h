@@ -18,6 +18,10 @@ struct Handover {
   std::string origin;  // This is its Origin::display().
   std::int64_t gpus = 0, ended = 0;
   bool is_taken = false;
+  // A handover of 0.10.0 has none of the following, and sets no limit.
+  std::int64_t priority = INT64_MAX;
+  std::int64_t pods_end = 0;  // The grace period of the gang's pods ends at this time.
+  std::string pods = {};      // This is a hash of what they asked of their nodes.
 
   friend bool operator==(const Handover&, const Handover&) = default;
 };
@@ -37,6 +41,10 @@ struct Predecessor {
   Outcome outcome = Outcome::kContinued;
   /// Unless this is 0, the successor does not go first, but behind the gangs due until this time.
   std::int64_t yields_until = 0;
+  std::int64_t priority = INT64_MAX;  // The successor displaces no gang of a higher one.
+  /// Until this time, it displaces only gangs that were admitted after `ended`. This is INT64_MAX
+  /// if its pods ask for other nodes.
+  std::int64_t displaces_older_from = 0;
 
   friend bool operator==(const Predecessor&, const Predecessor&) = default;
 };

@@ -55,6 +55,8 @@ constexpr std::array<ReasonRow, static_cast<std::size_t>(kEnd)> kReasonRows = {{
      "it could evict other gangs, but first waits for room to come free"},
     {kLocality, "Locality", "-", "Resources",
      "it could start on scattered nodes, but first waits for fewer domains"},
+    {kQuotaKept, "QuotaKept", "-", "Priority",
+     "the rest of its queue's quota is kept for an earlier gang that waits to reclaim it"},
     {kInvalid, "Invalid", "TopologyPlacementFailed, Misconfigured", "BadConstraints",
      "the request contradicts itself"},
     {kBypassed, "Bypassed", "-", "-", "a pod has started without Tessera's release"},

@@ -37,6 +37,7 @@ enum class Reason {
   kReserved,
   kPatience,
   kLocality,
+  kQuotaKept,
   kInvalid,
   // Only a Gang in a cluster has these.
   kBypassed,

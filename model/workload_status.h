@@ -106,6 +106,7 @@ struct WorkloadStatus {
   std::vector<std::string> suspect_nodes;
   bool in_repair = false;      // WorkloadState describes this.
   bool spares_others = false;  // It preempts nobody, because it might then fail to start.
+  bool is_empty = false;       // GangFacts describes this.
   /// It has waited since this time, if that is later than its creation.
   std::int64_t queued_since = INT64_MIN;
   /// It is stopped if it overruns its limit and blocks a reservation.

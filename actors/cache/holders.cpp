@@ -20,6 +20,7 @@ void Holders::note(const Admitted& admitted, const Held& held) {
   holder.surplus = surplus_of(*admitted.workload, *admitted.admission).pods();
   if (holder.surplus > 0) ++with_surplus_;
   holder.protection = admitted.workload->status.protection;
+  holder.is_empty = admitted.workload->status.is_empty;
   holder.is_base = admitted.workload->is_base_gang();
   holder.held = &held;
   const std::string& uid = admitted.workload->uid;

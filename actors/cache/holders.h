@@ -24,7 +24,8 @@ struct Holder {
   std::int64_t surplus = 0;               // pods beyond its minimum
 
   Protection protection = Protection::kNone;
-  bool is_base = false;  // Other gangs cannot start without it.
+  bool is_empty = false;  // None of its pods has started.
+  bool is_base = false;   // Other gangs cannot start without it.
   const Held* held = nullptr;
   /// The first bytes of its uid decide most ties, without a cache miss.
   std::array<std::uint64_t, 4> uid_start = {};

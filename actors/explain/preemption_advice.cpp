@@ -61,9 +61,10 @@ std::string safe_blockers_text(const PlanContext& context, const Workload& gang,
     if (!each.gang) continue;
     const Workload& holder = *context.worlds->live().at(*each.gang).workload;
     if (is_displaceable(holder, gang, protected_gpus)) continue;
-    const char* const why = holder.has_protected_size(protected_gpus) ? " (protected size)"
-                            : holder.priority > gang.priority         ? " (higher priority)"
-                                                                      : " (not preemptible)";
+    const bool is_kept = holder.is_delegated || (holder.queue_is_kai && !holder.is_preemptible());
+    const char* const why = holder.has_protected_size(protected_gpus)     ? " (protected size)"
+                            : is_kept && holder.priority <= gang.priority ? " (not preemptible)"
+                                                                          : " (higher priority)";
     names.size() < kMostNamed ? names.push_back(each.name + why) : void(++others);
   }
   if (others > 0) names.push_back(std::to_string(others) + " more");

@@ -2,6 +2,7 @@
 #include "actors/gangs/handovers.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 #include "actors/capacity/state_hash.h"
@@ -21,6 +22,18 @@ bool has_overdue_rival(const Workload& successor, std::span<const ProtectedWaite
   };
   return profile.reserves() && profile.max_delay > 0 &&
          std::any_of(waiting.begin(), waiting.end(), is_overdue_rival);
+}
+
+/// Pods with the same hash can use the same nodes. Further tolerations close no node to them.
+std::string hash_of_pods(const Workload& workload) {
+  std::set<std::string> shapes;
+  for (const solver::PodSet& pods : workload.gang.pod_sets) {
+    const topology::NodeFilter filter{{}, pods.filter.node_selector, pods.filter.required, {}};
+    shapes.insert(filter.key() + std::to_string(amounts_hash(pods.request)));
+  }
+  std::uint64_t sum = 0;
+  for (const std::string& each : shapes) sum += text_hash(each);
+  return std::to_string(sum);
 }
 
 Predecessor::Outcome outcome_for(const Workload& workload, const Handover& handover,
@@ -50,6 +63,10 @@ bool has_reached_limit(std::int64_t limit, std::int64_t admitted_at, std::int64_
 
 Handover Handovers::leave(const Workload& workload, std::int64_t now) {
   Handover handover{run_of(workload), workload.origin.display(), workload.least_gpus(), now};
+  handover.priority = workload.priority;
+  handover.pods_end = topology::saturating_add(
+      now, topology::saturating_mul(workload.grace_seconds, config::kNanosPerSecond));
+  handover.pods = hash_of_pods(workload);
   put(handover);
   return handover;
 }
@@ -89,6 +106,10 @@ std::vector<Handover> Handovers::offer(std::span<ProtectedWaiter> waiting,
     if (found.outcome == Predecessor::Outcome::kContinued) {
       handover.is_taken = true;
       taken.push_back(handover);
+      found.priority = handover.priority;
+      const bool has_changed =
+          !handover.pods.empty() && handover.pods != hash_of_pods(*heir->workload);
+      found.displaces_older_from = has_changed ? INT64_MAX : handover.pods_end;
       if (has_overdue_rival(*heir->workload, waiting, profile, now)) found.yields_until = now;
     }
     heir->offered = std::make_shared<Predecessor>(std::move(found));

@@ -12,11 +12,11 @@
 #include "actors/planner/plan_heads.h"
 #include "actors/planner/policies/backfill.h"
 #include "actors/planner/policies/growth.h"
-#include "actors/planner/policies/nomination.h"
+#include "actors/planner/policies/kept_quota.h"
 #include "actors/planner/policies/patience.h"
 #include "actors/planner/policies/promised.h"
 #include "actors/planner/repair/repair_plan.h"
-#include "actors/queues/admission_checks.h"
+#include "actors/planner/room_search.h"
 
 namespace tessera::core {
 namespace {
@@ -33,7 +33,8 @@ class SequentialPlan {
         builder_(context, windows),
         preemptor_(context),
         heads_(context, windows, preemptor_) {
-    for (const Window& window : windows) standing_.push_back({queue_of(context, window), {}});
+    for (const Window& window : windows)
+      standing_.push_back({queue_of(context, window), {}, KeptQuota(window)});
   }
 
   Plan run(CycleNumber cycle, std::size_t most) {
@@ -64,6 +65,7 @@ class SequentialPlan {
   struct Standing {
     const PlanQueue* queue;
     std::map<std::uint32_t, Refused> refused;  // by shape
+    KeptQuota kept_quota;
 
     bool blocked = false;  // StrictFIFO: its head was refused
     std::map<std::pair<std::uint32_t, std::uint32_t>, TurnOutcome> held_back =
@@ -259,64 +261,34 @@ class SequentialPlan {
       builder_.turn(window, at, held_back->second);
       return false;
     }
+    find_owners_behind(window, at);
     return evaluate(window, at);
   }
 
-  bool may_displace(const WindowItem& item, const PlanQueue& queue) const {
-    return item.recovers && preemptor_.may_displace(*item.workload, queue);
+  /// With backfill, a small gang may have its turn before a larger one that came first.
+  void find_owners_behind(std::size_t window, std::size_t at) {
+    const PlanQueue& queue = *standing_[window].queue;
+    KeptQuota& kept = standing_[window].kept_quota;
+    for (const std::size_t position : kept.unknown_rivals(*context_, queue, at)) {
+      const WindowItem& item = (*windows_)[window].items[position];
+      std::optional<Preemption> found;
+      if (context_->definitions->directory.enter(*item.workload).reason == Reason::kNone) {
+        const auto planned = AsPlanned::without_siblings(*item.workload, queue, *context_);
+        const AllowedDomains allowed(*context_, *item.workload, queue);
+        const Applicant rival{window, position, item, *planned, allowed};
+        if (lacks_room_or_quota(search_.place_now(rival, queue)))
+          found = search_.victims_by_any_right(rival, queue);
+      }
+      kept.note(item, found ? reclaimed_quota(*context_, *found, queue.quota.value()) : QuotaUse());
+    }
   }
-  bool may_evict(const WindowItem& item, const PlanQueue& queue) const {
-    return preemptor_.may_preempt(queue) || may_displace(item, queue);
-  }
-
-  /// A gang that has its turn.
-  struct Applicant {
-    const WindowItem& item;
-    const Workload& workload;  // It has the levels of AsPlanned, but no limits of its siblings.
-    const AllowedDomains& allowed;
-  };
 
   /// Why a gang does not start although it has room or victims.
   struct Postponement {
     std::shared_ptr<const Patience> patience;
     std::optional<FlavorRejection> scattering;
+    bool is_held_back = false;  // It has been refused for the quota of a patient gang.
   };
-
-  Attempt place_now(const Applicant& gang, const PlanQueue& queue) const {
-    return place_waiting_gang(*context_, gang.item.insists, gang.workload, queue, gang.allowed);
-  }
-
-  /// A gang evicts nobody for a preference.
-  static bool lacks_room_or_quota(const Attempt& attempt) {
-    return !attempt.placed && std::ranges::none_of(attempt.rejections, is_scattering);
-  }
-
-  /// Before a gang preempts, it may take the free nodes that open slots of a lower priority hold.
-  Attempt place(const Applicant& gang, const PlanQueue& queue,
-                std::optional<YieldedNodes>& yielded) {
-    Attempt attempt = place_now(gang, queue);
-    if (lacks_room_or_quota(attempt) && may_evict(gang.item, queue) &&
-        !preemptor_.is_forbidden(gang.workload)) {
-      yielded.emplace(*context_, gang.workload.priority);
-      if (!yielded->empty()) attempt = place_now(gang, queue);
-    }
-    return attempt;
-  }
-
-  /// A gang in repair orders nodes only if it can get no existing ones, even once its pods exist.
-  /// Returns the queue that it uses instead of its own.
-  std::optional<PlanQueue> nodes_for_repair(const Applicant& gang, const PlanQueue& queue) {
-    std::optional<PlanQueue> existing =
-        gang.item.in_repair ? with_existing_nodes(queue, context_->definitions->flavors)
-                            : std::nullopt;
-    if (!existing) return std::nullopt;
-    Workload with_pods = gang.workload;
-    with_pods.status.spares_others = false;
-    const Applicant later{gang.item, with_pods, gang.allowed};
-    const bool can_get_nodes =
-        place_now(later, *existing).placed || victims_by_any_right(later, *existing).has_value();
-    return can_get_nodes ? existing : std::nullopt;
-  }
 
   bool evaluate(std::size_t window, std::size_t at) {
     Standing& standing = standing_[window];
@@ -325,47 +297,46 @@ class SequentialPlan {
     const auto planned = AsPlanned::without_siblings(*item.workload, *standing.queue, *context_);
     AllowedDomains allowed(*context_, *item.workload, *standing.queue);
     allowed.leave_room_for_siblings(*windows_);
-    const Applicant gang{item, *planned, allowed};
-    const std::optional<PlanQueue> existing = nodes_for_repair(gang, *standing.queue);
+    const Applicant gang{window, at, item, *planned, allowed};
+    const std::optional<PlanQueue> existing = search_.nodes_for_repair(gang, *standing.queue);
     const PlanQueue& queue = existing ? *existing : *standing.queue;
     std::optional<YieldedNodes> yielded;
-    Attempt attempt = place(gang, queue, yielded);
+    Attempt attempt = search_.place(gang, queue, yielded);
     ends_ = attempt.placed && only_refuses_;
     if (ends_) return false;
-    if (attempt.placed && is_held_back(window, at, gang, attempt)) return false;
+    if (attempt.placed && (is_held_back(gang, attempt) || takes_kept_quota(gang, attempt.pod_sets)))
+      return false;
     const std::int64_t nanoseconds = context_->clock() - start;
     RefusedWorkload told;
     if (attempt.placed)
       told.detail = preemptor_.guarantees().fault(*planned, queue, attempt.pod_sets);
     if (attempt.placed && told.detail.empty()) {
       builder_.admit(window, at, std::move(attempt.pod_sets), 0, nanoseconds);
+      standing.kept_quota.note_start(item);
       return true;
     }
     const bool preempts =
-        lacks_room_or_quota(attempt) && !attempt.invalid() && may_evict(item, queue);
+        lacks_room_or_quota(attempt) && !attempt.invalid() && search_.may_evict(item, queue);
     Postponement later;
     if (!attempt.placed && !lacks_room_or_quota(attempt)) later.scattering = attempt.rejections[0];
     if (preempts) told.preemption = preempt(gang, queue, lacking_part(attempt), later);
+    if (later.is_held_back) return false;
     if (preempts && !told.preemption && !later.patience && !later.scattering)
       told.detail = preemptor_.obstacle(*planned, queue);
     // The obstacle may be a gang of this plan, which the next one can withdraw.
     if (preempts && !told.detail.empty() && builder_.can_withdraw()) ends_ = true;
     if (ends_) return false;
-    Refused refused{item.gang, builder_.placed(),
-                    hope_of(*item.workload, queue, attempt, *context_)};
-    if (preempts || attempt.placed)
-      refused.hope = {true, refused.hope.placements, hope_of_growth(*context_).flavors};
-    refused.hope.repelled_by = allowed.repelled_by();
-    refused.hope.lacked_quota = attempt.placed || lacks_unused_quota(attempt);
-    refused.hope.is_provisional = preempts && preemptor_.spares_for_now();
-    refused.hope.displaces = preempts && may_displace(item, queue);
+    told.preemption
+        ? standing.kept_quota.note_start(item)
+        : standing.kept_quota.note(item, later.patience ? later.patience->own_quota : QuotaUse());
+    Refused refused{item.gang, builder_.placed(), hope_after(gang, queue, attempt, preempts)};
     told.reason = told.preemption  ? Reason::kPreempting
                   : attempt.placed ? Reason::kQuota
                                    : Reason::kNone;
     refused.hope.reserves = context_->options->profile.reserves() && told.reason == Reason::kNone &&
                             waits_for_ends(attempt);
     reserve(window, item, refused.hope);
-    note(later, may_evict(item, queue), refused.hope, told);
+    note(later, search_.may_evict(item, queue), refused.hope, told);
     if (!attempt.placed) told.attempt = std::move(attempt);
     blame_siblings(*context_, *planned, queue, allowed, told);
     told.nanoseconds = context_->clock() - start;
@@ -378,6 +349,18 @@ class SequentialPlan {
     if (refused.hope.repelled_by == 0) standing.refused[item.shape] = refused;
     builder_.refuse(window, at, std::move(told), refusal(refused));
     return false;
+  }
+
+  Hope hope_after(const Applicant& gang, const PlanQueue& queue, const Attempt& attempt,
+                  bool preempts) {
+    Hope hope = hope_of(*gang.item.workload, queue, attempt, *context_);
+    if (preempts || attempt.placed)
+      hope = {true, hope.placements, hope_of_growth(*context_).flavors};
+    hope.repelled_by = gang.allowed.repelled_by();
+    hope.lacked_quota = attempt.placed || lacks_unused_quota(attempt);
+    hope.is_provisional = preempts && preemptor_.spares_for_now();
+    hope.displaces = preempts && search_.may_displace(gang.item, queue);
+    return hope;
   }
 
   /// Once the scattered room is gone, a preemptor may search for victims.
@@ -405,113 +388,77 @@ class SequentialPlan {
 
   /// Refuses the gang if it fits only on reserved hosts. Otherwise the attempt is one that it may
   /// take.
-  bool is_held_back(std::size_t window, std::size_t at, const Applicant& applicant,
-                    Attempt& attempt) {
+  bool is_held_back(const Applicant& applicant, Attempt& attempt) {
     if (backfill_ == nullptr || backfill_->reservations().empty()) return false;
-    const WindowItem& item = (*windows_)[window].items[at];
+    const WindowItem& item = applicant.item;
     const Backfill::Borrower gang = backfill_->borrower(item.order(), INT64_MAX);
-    const Reservation* reservation = backfill_->keep_off(
-        gang, attempt, [&] { return place_now(applicant, *standing_[window].queue); });
+    const Reservation* reservation = backfill_->keep_off(gang, attempt, [&] {
+      return search_.place_now(applicant, *standing_[applicant.window].queue);
+    });
     if (reservation == nullptr) return false;
+    const std::int64_t longest_limit = backfill_->longest_limit(gang);
+    retry_when_in_time(item.workload->limit, longest_limit);
+    hold_back(applicant, Reason::kReserved, reservation->holder.item.workload->origin.display(),
+              longest_limit);
+    return true;
+  }
+
+  /// Refuses the gang if it does.
+  bool takes_kept_quota(const Applicant& gang, const PodSetDecisions& pod_sets) {
+    const Standing& standing = standing_[gang.window];
+    const Workload* owner =
+        standing.kept_quota.owner_of(*context_, *standing.queue, gang.item, pod_sets);
+    if (owner == nullptr) return false;
+    hold_back(gang, Reason::kQuotaKept, owner->origin.display(), 0);
+    return true;
+  }
+
+  /// The refusal also holds for the later gangs of its shape, unless their time limit is at most
+  /// `longest_limit`.
+  void hold_back(const Applicant& gang, Reason reason, std::string detail,
+                 std::int64_t longest_limit) {
     TurnOutcome outcome;
     outcome.turn = Turn::kReserved;
-    outcome.evaluated = item.gang;
-    outcome.longest_limit = backfill_->longest_limit(gang);
-    retry_when_in_time(item.workload->limit, outcome.longest_limit);
-    RefusedWorkload told;
-    told.reason = Reason::kReserved;
-    told.detail = reservation->holder.item.workload->origin.display();
-    outcome.hope.repelled_by = applicant.allowed.repelled_by();
+    outcome.evaluated = gang.item.gang;
+    outcome.longest_limit = longest_limit;
+    outcome.hope.repelled_by = gang.allowed.repelled_by();
     if (outcome.hope.repelled_by == 0)
-      standing_[window].held_back[{item.lane, item.shape}] = outcome;
-    builder_.refuse(window, at, std::move(told), outcome);
-    return true;
+      standing_[gang.window].held_back[{gang.item.lane, gang.item.shape}] = outcome;
+    RefusedWorkload told;
+    told.reason = reason;
+    told.detail = std::move(detail);
+    builder_.refuse(gang.window, gang.at, std::move(told), outcome);
   }
 
   /// A start that is a guess recedes as fast as time passes, so any limit ends in time one day.
   void retry_when_in_time(std::int64_t limit, std::int64_t longest) {
     constexpr std::int64_t kSecond = 1'000'000'000;
-    const auto& all = backfill_->reservations();
+    const auto& all = context_->backfill->reservations();
     if (limit > 0 &&
         std::any_of(all.begin(), all.end(), [](const auto& each) { return each.start->is_guess; }))
       retry_at_ = std::min(retry_at_, topology::saturating_add(context_->time(),
                                                                std::max(limit - longest, kSecond)));
   }
 
-  /// It searches on the books as they will be when all victims so far are gone.
-  std::optional<Preemption> find_victims(const WindowItem& item, const Workload& workload,
-                                         const PlanQueue& queue) {
-    const auto reserved = [this, &item] {
-      return backfill_ == nullptr
-                 ? std::vector<topology::CellId>()
-                 : backfill_->closed_to(backfill_->borrower(item.order(), INT64_MAX));
-    };
-    if (!preemptor_.may_preempt(queue) || !preemptor_.is_worth_searching(workload, queue, reserved))
-      return std::nullopt;
-    std::optional<Preemption> found;
-    const auto search = [&] {
-      const Preemptor::Gone gone(preemptor_, workload, preemptor_.claimed());
-      found = Nominator(*context_->planner, context_->definitions->flavors, context_->rule(),
-                        &preemptor_)
-                  .preempt(workload, queue, books());
-    };
-    preemptor_.share_searches(reserved());
-    off_reserved_hosts(item, search);
-    if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
-        !preemptor_.guarantees().fault(workload, queue, found->pod_sets).empty())
-      return std::nullopt;
-    return found;
-  }
-
-  std::optional<Preemption> victims_by_any_right(const Applicant& gang, const PlanQueue& queue) {
-    const WindowItem& item = gang.item;
-    preemptor_.search_for(item.gang);
-    const auto search = [&]() -> std::optional<Preemption> {
-      for (const Confinement& limits : gang.allowed.choices()) {
-        if (auto found = find_victims(item, *AsPlanned(gang.workload, limits), queue)) return found;
-      }
-      return std::nullopt;
-    };
-    std::optional<Preemption> found = search();
-    if (!found && may_displace(item, queue))
-      found = preemptor_.displacing(context_->options->profile.protected_gpus, search);
-    return found;
-  }
-
-  /// Those gangs have nothing to lose, so the gang's last search no longer gives the cost.
-  bool fits_without_new_admissions(const Applicant& gang, const PlanQueue& queue) {
-    const NewAdmissions* earlier = context_->new_admissions;
-    if (builder_.placed() == 0 && (earlier == nullptr || earlier->empty())) return false;
-    if (queue.is_kai || !queue.quota) return true;
-    const std::set<GangId> admitted = new_admissions_in_its_way(*context_, gang.workload, queue);
-    if (admitted.empty()) return false;
-    bool fits = false;
-    off_reserved_hosts(gang.item, [&] {
-      const Preemptor::Gone gone(preemptor_, gang.workload, admitted);
-      fits = place_now(gang, queue).placed;
-    });
-    return fits;
-  }
-
-  void off_reserved_hosts(const WindowItem& item, const std::function<void()>& search) {
-    if (backfill_ == nullptr) return search();
-    backfill_->without_reserved(backfill_->borrower(item.order(), INT64_MAX), search);
-  }
-
   /// A gang is not evicted by the plan that admits it, so that plan ends first.
   std::shared_ptr<const Preemption> preempt(const Applicant& gang, const PlanQueue& queue,
                                             double lacking, Postponement& later) {
     later.patience = lasting_patience(*context_, gang.item, lacking);
-    if (later.patience && fits_without_new_admissions(gang, queue)) later.patience = nullptr;
+    const NewAdmissions* earlier = context_->new_admissions;
+    const bool has_admissions = builder_.placed() > 0 || (earlier != nullptr && !earlier->empty());
+    if (later.patience && has_admissions && search_.fits_without_new_admissions(gang, queue))
+      later.patience = nullptr;
     if (later.patience) return nullptr;
-    std::optional<Preemption> found = victims_by_any_right(gang, queue);
+    std::optional<Preemption> found = search_.victims_by_any_right(gang, queue);
     if (found && gang.item.insists) {
       later.scattering = scattering(
           {gang.workload.gang, found->pod_sets, context_->definitions->flavors, books().cluster()});
     }
     if (!found || later.scattering) return nullptr;
+    later.is_held_back = takes_kept_quota(gang, found->pod_sets);
+    if (later.is_held_back) return nullptr;
     ends_ = only_refuses_ || builder_.must_end_before(queue, found->victims);
-    later.patience = open_patience(*context_, gang.item, *found, lacking);
+    later.patience = open_patience(*context_, gang.item, *found, lacking, queue.quota);
     return ends_ || later.patience
                ? nullptr
                : preemptor_.commit(gang.item.gang, gang.workload, queue, *std::move(found));
@@ -541,6 +488,7 @@ class SequentialPlan {
   std::int64_t retry_at_ = INT64_MAX;
   PlanBuilder builder_;
   Preemptor preemptor_;
+  RoomSearch search_{*context_, backfill_, preemptor_};
   PlanHeads heads_;
   std::vector<PlanHead> holders_;  // They have not had their turn, and the last is next.
   std::size_t unreached_blocked_ = 0;

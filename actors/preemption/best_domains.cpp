@@ -81,7 +81,9 @@ std::optional<std::vector<const Holder*>> holders_of_best_domains(Contest contes
   const Demand& demand = overlay.demand();
   const bool evicts_only_own =
       evictable.queues.size() == 1 && evictable.queues[0].first == demand.queue;
-  const bool ranks_all_alike = evicts_only_own || evictable.is_displacement;
+  const bool ranks_all_alike = evictable.is_displacement
+                                   ? overlay.ledger().fits_nominal(demand.queue, demand.use)
+                                   : evicts_only_own;
   std::size_t gangs = 0;
   for (const auto& [queue, priority] : evictable.queues) gangs += contest.holders->of(queue).size();
   const bool has_divided_gangs =

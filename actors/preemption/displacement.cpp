@@ -8,10 +8,20 @@ namespace {
 
 class DisplacementRules final : public Rules {
  public:
-  DisplacementRules(const Contest& contest, const DisplacementTerms& terms)
-      : Rules(contest), terms_(terms), own_(demand().queue), borrows_(exceeds_own_quota()) {
+  DisplacementRules(const Contest& contest, const DisplacementTerms& terms,
+                    std::unique_ptr<Rules> policy)
+      : Rules(contest),
+        terms_(terms),
+        policy_(std::move(policy)),
+        own_(demand().queue),
+        borrows_(exceeds_own_quota()) {
+    // Victims of its own queue may bring the gang back within its nominal quota, wherever they run.
+    const bool may_stop_borrowing = borrows_ && !ledger().is_kai(own_);
     if (contest.only) {
-      for (const Holder* each : *contest.only) consider(*each);
+      for (const Holder* each : *contest.only) {
+        if (!may_stop_borrowing || each->queue != own_) consider(*each);
+      }
+      if (may_stop_borrowing) add_queue(own_);
     } else {
       for (const PlanQueue* queue : contest.definitions->queues) {
         if (queue->quota) add_queue(*queue->quota);
@@ -19,19 +29,40 @@ class DisplacementRules final : public Rules {
     }
     // Only the priority of a gang and its work at risk count, and not its queue.
     for (Candidate& each : candidates()) each.is_new_borrower = false;
+    if (policy_) add_candidates_of_policy();
     sort_candidates();
-    // Victims of its own queue may bring a waiting gang back within its nominal quota.
-    const bool asks_for_quota = std::any_of(demand().use.begin(), demand().use.end(),
-                                            [](const auto& each) { return each.second > 0; });
-    if (borrows_ && asks_for_quota && !ledger().is_kai(own_)) set_attempts({true, false});
+    if (may_stop_borrowing || (policy_ && policy_->attempts().size() > 1))
+      set_attempts({true, false});
   }
 
   bool allows(Candidate& candidate, bool borrows) override {
+    if (candidate.list >= kOfPolicy) {
+      Candidate original = candidate;
+      original.list -= kOfPolicy;
+      const bool is_allowed = policy_->allows(original, borrows);
+      candidate.reason = original.reason;
+      return is_allowed;
+    }
     candidate.reason = PreemptionReason::kRepair;
-    return !(borrows_ && borrows && could_reclaim(*candidate.holder));
+    if (!borrows_ || !borrows || !could_reclaim(candidate)) return true;
+    *terms_.spares_owner = true;
+    return false;
+  }
+
+  bool is_bound_by_smallest() const override { return true; }
+
+  bool accepts(const Candidates& victims) override { return stays_fair(victims); }
+
+  bool stays_fair(const Candidates& victims) const override {
+    Candidates of_policy = victims;
+    std::erase_if(of_policy, [](const Candidate* each) { return each->list < kOfPolicy; });
+    return of_policy.empty() || policy_->stays_fair(of_policy);
   }
 
  private:
+  /// This is added to the lists of the policy's rules.
+  static constexpr std::uint8_t kOfPolicy = 1;
+
   const Workload& gang() const { return *demand().workload; }
 
   const PlanQueue& queue_of(const Holder& holder) const {
@@ -45,14 +76,36 @@ class DisplacementRules final : public Rules {
       return exceeds(shares.allocated(own_, shares.amounts_of(demand().use)),
                      shares.deserved(own_));
     }
-    const AssumedQuota assumed(ledger(), own_, demand().use);
-    bool borrows = false;
-    ledger().for_each_borrowed(own_, [&](QuotaColumn, std::int64_t) { borrows = true; });
-    return borrows;
+    return !ledger().fits_nominal(own_, demand().use);
   }
 
-  /// Returns true if the victim, once it waits, could take its quota back from a borrower.
-  bool could_reclaim(const Holder& holder) const {
+  void add_candidates_of_policy() {
+    for (Candidate each : policy_->candidates()) {
+      if (is_displaceable(*each.holder->admitted.workload, gang(), terms_.protected_gpus)) continue;
+      each.list += kOfPolicy;
+      candidates().push_back(each);
+    }
+  }
+
+  /// Returns true if the candidate's eviction would let a victim take its quota back from the gang.
+  bool could_reclaim(const Candidate& candidate) const {
+    const Holder& holder = *candidate.holder;
+    if (!may_reclaim_by_policy(holder)) return false;
+    if (ledger().is_kai(holder.queue) || terms_.has_fair_sharing) return true;
+    Overlay& overlay = *contest().overlay;
+    overlay.move_quota(candidate, -1);
+    const auto would_own_its_quota = [&](const Candidate* each) {
+      return each->holder->queue == holder.queue && fits_own_side(*each);
+    };
+    // An earlier, smaller victim fits only once its queue has stopped borrowing.
+    const bool could = would_own_its_quota(&candidate) ||
+                       (!borrows_contested(holder.queue) &&
+                        std::ranges::any_of(overlay.taken(), would_own_its_quota));
+    overlay.move_quota(candidate, 1);
+    return could;
+  }
+
+  bool may_reclaim_by_policy(const Holder& holder) const {
     const Workload& victim = *holder.admitted.workload;
     if (holder.queue == own_ || victim.never_preempts) return false;
     if (ledger().is_kai(holder.queue))
@@ -61,10 +114,34 @@ class DisplacementRules final : public Rules {
            policy_allows(queue_of(holder).preemption.within_cohort, victim, gang());
   }
 
+  /// Returns true if the quota of its queue, or of a cohort above it that does not have the gang,
+  /// would carry the victim, which is off the books.
+  bool fits_own_side(const Candidate& victim) const {
+    QuotaUse use;
+    for (const Held::Quota& part : victim.held->quota) use[part.column] += part.amount;
+    const QuotaNode side = ledger().sides(own_, victim.holder->queue).second;
+    for (QuotaNode at = victim.holder->queue;; at = *ledger().parent(at)) {
+      const auto is_carried = [&](const auto& each) {
+        return ledger().usage(at, each.first) + each.second <= ledger().subtree(at, each.first);
+      };
+      if (std::ranges::all_of(use, is_carried)) return true;
+      if (at == side) return false;
+    }
+  }
+
   bool could_preempt_in_queue(const Holder& holder) const {
     const Workload& victim = *holder.admitted.workload;
     return holder.queue == own_ && !victim.never_preempts &&
            policy_allows(queue_of(holder).preemption.within_queue, victim, gang());
+  }
+
+  /// A gang that was admitted before the predecessor ended has not taken its room.
+  std::int64_t kept_from_successor_until(const Holder& holder) const {
+    const PredecessorPtr& predecessor = gang().status.predecessor;
+    const bool is_older = is_continued(predecessor) && predecessor->displaces_older_from != 0 &&
+                          holder.since < predecessor->ended &&
+                          !contest().evicting->contains(holder.admitted.gang);
+    return is_older ? predecessor->displaces_older_from : INT64_MIN;
   }
 
   /// Returns the time until which KAI's minimum run times keep the gang, or INT64_MIN.
@@ -84,7 +161,8 @@ class DisplacementRules final : public Rules {
     if (!could_help || !is_displaceable(*holder.admitted.workload, gang(), terms_.protected_gpus) ||
         could_preempt_in_queue(holder))
       return;
-    if (const std::int64_t until = kept_until(holder); until > contest().now) {
+    const std::int64_t until = std::max(kept_until(holder), kept_from_successor_until(holder));
+    if (until > contest().now) {
       *terms_.retry_at = std::min(*terms_.retry_at, until);
     } else {
       add_candidate(holder, 0);
@@ -99,6 +177,7 @@ class DisplacementRules final : public Rules {
   }
 
   const DisplacementTerms terms_;
+  const std::unique_ptr<Rules> policy_;
   const QuotaNode own_;
   const bool borrows_;
 };
@@ -111,12 +190,15 @@ bool may_displace(const Workload& gang, std::int64_t protected_gpus) {
 
 bool is_displaceable(const Workload& victim, const Workload& gang, std::int64_t protected_gpus) {
   const bool is_guaranteed = victim.queue_is_kai && !victim.is_preemptible();
+  const PredecessorPtr& predecessor = gang.status.predecessor;
+  if (is_continued(predecessor) && victim.priority > predecessor->priority) return false;
   return victim.priority <= gang.priority && !victim.is_delegated && !is_guaranteed &&
          !victim.has_protected_size(protected_gpus);
 }
 
-std::unique_ptr<Rules> displacement_rules(const Contest& contest, const DisplacementTerms& terms) {
-  return std::make_unique<DisplacementRules>(contest, terms);
+std::unique_ptr<Rules> displacement_rules(const Contest& contest, const DisplacementTerms& terms,
+                                          std::unique_ptr<Rules> policy) {
+  return std::make_unique<DisplacementRules>(contest, terms, std::move(policy));
 }
 
 std::string displacement_warning(const Inventory& cluster, std::int64_t protected_gpus) {

@@ -22,10 +22,15 @@ struct DisplacementTerms {
   std::int64_t protected_gpus = 0;
   bool kai_reclaims = false;              // The profile has KAI's action reclaim.
   const KaiShares* kai_shares = nullptr;  // It is null if there are no KAI Queues.
-  /// The rules lower this to the time at which a minimum run time ends.
+  /// The rules lower this to the time from which they may evict a further gang.
   std::int64_t* retry_at = nullptr;
+  bool has_fair_sharing = false;
+  /// The rules set this if they spare a gang because it could reclaim.
+  bool* spares_owner = nullptr;
 };
-std::unique_ptr<Rules> displacement_rules(const Contest& contest, const DisplacementTerms& terms);
+/// `policy` may be null. The gangs that only those rules allow are the last candidates.
+std::unique_ptr<Rules> displacement_rules(const Contest& contest, const DisplacementTerms& terms,
+                                          std::unique_ptr<Rules> policy);
 
 /// Says why the setting has no effect in this cluster, or returns an empty text.
 std::string displacement_warning(const Inventory& cluster, std::int64_t protected_gpus);

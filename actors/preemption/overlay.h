@@ -49,7 +49,7 @@ struct Demand {
   /// on the queue.
   std::string shape = {};
   std::vector<WantedPods> wanted = {};
-  std::int64_t gpus = 0;  // The search by racks evicts only gangs that have fewer.
+  std::int64_t gpus = 0;  // The search by racks evicts no gang that has more.
 };
 
 struct Candidate {
@@ -65,7 +65,8 @@ struct Candidate {
   const Admission* shed = nullptr;  // it loses only these pods, which `held` stands for
   bool is_deferred = false;         // Budgets::defers() is true of it.
   // These refine the order. With Kueue's victims, they are equal for all candidates.
-  bool is_new_borrower = false;  // Another queue has admitted it in this instant.
+  bool is_new_borrower = false;  // Another queue has admitted it, and it has not started.
+  bool is_oversized = false;     // It is far larger than what a reclaim needs from its queue.
   bool is_base = false;
   std::int64_t time_at_risk = 0;
   std::int64_t gpus = 0;  // These are of the pods that it loses.
@@ -75,7 +76,8 @@ struct Candidate {
   bool leaves_first() const { return evicting || is_new_borrower; }
   /// A candidate of a higher rank is evicted only if those of lower ranks are not enough.
   auto rank() const {
-    return std::tuple(!evicting, is_deferred, !is_new_borrower, list, holder->priority, is_base);
+    return std::tuple(!evicting, is_deferred, !is_new_borrower, list, holder->priority,
+                      is_oversized, is_base);
   }
 };
 using Candidates = std::vector<Candidate*>;

@@ -22,8 +22,9 @@ constexpr std::int64_t kLeastRefusals = 64, kRefusalsOfUnit = 8;
 /// Each kind of unit prices all domains.
 constexpr std::size_t kMostKindsOfUnits = 16;
 
-/// Returns the candidates that the rules allow now, with their prices. Evicting a gang as large as
-/// the preemptor would lose more than it gains, and its queue would then reclaim in turn.
+/// Returns the candidates that the rules allow now, with their prices. Evicting a gang that is
+/// larger than the preemptor would lose more than it gains, and its queue would then reclaim in
+/// turn.
 VictimPool pool_of(Rules& rules, const Demand& demand, bool borrows) {
   constexpr std::int64_t kSecond = 1'000'000'000;
   VictimPool pool;
@@ -31,7 +32,7 @@ VictimPool pool_of(Rules& rules, const Demand& demand, bool borrows) {
   for (Candidate& each : rules.candidates()) {
     const std::int64_t gpus = each.gpus;
     const bool loses_work = !each.leaves_first() && each.shed == nullptr;
-    const bool is_too_large = loses_work && gpus > 0 && gpus >= demand.gpus;
+    const bool is_too_large = loses_work && gpus > demand.gpus;
     if (is_too_large || !rules.allows(each, borrows)) continue;
     if (pool.candidates.empty() || pool.candidates.back()->rank() != each.rank()) ++rank;
     pool.candidates.push_back(&each);

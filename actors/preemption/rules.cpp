@@ -2,6 +2,7 @@
 #include "actors/preemption/rules.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace tessera::core {
 
@@ -51,7 +52,9 @@ bool Rules::allows_in_turn(const Candidates& set, bool borrows) {
 void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::uint8_t list) {
   using Whom = PreemptionPolicy::Whom;
   const PlanQueue* own = contest_.definitions->queue_of_node[static_cast<std::size_t>(queue)];
-  if (whom == Whom::kNever || own == nullptr || own->inactive != Reason::kNone) return;
+  if (whom == Whom::kNever || own == nullptr) return;
+  if (own->inactive != Reason::kNone && contest_.victims == config::Victims::kKueue) return;
+  const std::int64_t most_gpus = largest_fitting_victim(queue);
   const Workload& preemptor = *demand().workload;
   // It returns false if no later gang can be a candidate.
   const auto consider = [&](const Holder& holder) {
@@ -59,7 +62,10 @@ void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::ui
       if (whom == Whom::kLowerPriority || holder.priority > preemptor.priority) return false;
       if (holder.admitted.workload->created <= preemptor.created) return true;
     }
+    const auto known = std::ssize(candidates_);
     if (is_in_the_way(holder)) add_candidate(holder, list);
+    for (Candidate& each : candidates_ | std::views::drop(known))
+      each.is_oversized = each.gpus > most_gpus && !each.leaves_first();
     return true;
   };
   if (contest_.only) {
@@ -71,6 +77,23 @@ void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::ui
   for (const Holder& each : contest_.holders->of(queue)) {
     if (!consider(each)) return;
   }
+}
+
+/// A queue gives back at most what it has borrowed. A gang that is far larger than that, or than
+/// the preemptor, runs mostly on the queue's own quota or loses far more than it frees.
+std::int64_t Rules::largest_fitting_victim(QuotaNode queue) const {
+  constexpr std::int64_t kFarLarger = 4;
+  if (queue == demand().queue || contest_.victims != config::Victims::kLeastAtRisk)
+    return INT64_MAX;
+  std::int64_t borrowed = 0;
+  for (const auto& flavor : contest_.definitions->flavors) {
+    const auto column = ledger().column(queue, flavor.name, topology::gpu_resource());
+    if (column && std::ranges::contains(demand().contested, *column))
+      borrowed += std::max<std::int64_t>(
+          0, ledger().usage(queue, *column) - ledger().subtree(queue, *column));
+  }
+  const std::int64_t needed = std::min(borrowed, demand().gpus);
+  return needed == 0 ? INT64_MAX : topology::saturating_mul(kFarLarger, needed);
 }
 
 bool Rules::is_in_the_way(const Holder& holder) const {
@@ -136,7 +159,8 @@ Candidate& Rules::append(const Holder& holder, std::uint8_t list, Candidate::Par
   added.part = part;
   if (contest_.victims == config::Victims::kKueue) return added;
   added.is_base = holder.is_base && part != Candidate::Part::kGrowth;
-  added.is_new_borrower = holder.queue != demand().queue && has_not_started(added, contest_);
+  added.is_new_borrower =
+      holder.queue != demand().queue && (holder.is_empty || has_not_started(added, contest_));
   return added;
 }
 

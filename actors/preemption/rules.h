@@ -55,6 +55,9 @@ class Rules {
   virtual bool allows(Candidate& candidate, bool borrows) = 0;
   /// Returns true if these candidates, which are off the books, may go one after the other.
   bool allows_in_turn(const Candidates& set, bool borrows);
+  /// A set is allowed if its last victim of each queue is. That is the largest, unless this is
+  /// true.
+  virtual bool is_bound_by_smallest() const { return false; }
   /// The last word on a set that is off the books, and makes the preemptor fit.
   virtual bool accepts(const Candidates& /*victims*/) { return true; }
   /// The part of accepts() that does not depend on the order in which the victims go.
@@ -68,7 +71,7 @@ class Rules {
   const Contest& contest() const { return contest_; }
   const Demand& demand() const { return contest_.overlay->demand(); }
   Ledger& ledger() const { return contest_.overlay->ledger(); }
-  /// Adds the gangs of an active queue that Kueue's policy allows.
+  /// Adds the gangs that Kueue's policy allows. Kueue's own rules leave out an inactive queue.
   void add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::uint8_t list);
   void add_candidate(const Holder& holder, std::uint8_t list);
   /// The same for rules that move a gang, which keeps its new pods then.
@@ -80,6 +83,7 @@ class Rules {
   void set_attempts(std::vector<bool> attempts) { attempts_ = std::move(attempts); }
 
  private:
+  std::int64_t largest_fitting_victim(QuotaNode queue) const;
   bool is_spared(const Holder& holder) const;
   void add_running(const Holder& holder, std::uint8_t list, Candidate::Part part);
   Candidate& append(const Holder& holder, std::uint8_t list, Candidate::Part part);

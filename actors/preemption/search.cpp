@@ -277,16 +277,19 @@ Chosen least_at_risk_victims(Rules& rules, Overlay& overlay) {
   const auto is_reclaimed = [](const Candidate& each) {
     return each.off && reclaims_quota(each.reason);
   };
+  const auto is_displaced = [](const Candidate& each) {
+    return each.off && each.reason == PreemptionReason::kRepair;
+  };
   const auto is_left = [](const Candidate& each) { return !each.off; };
   const std::vector<Candidate>& all = rules.candidates();
   std::vector<bool> cut_short;  // The borrowed quota ran out in these attempts.
   Chosen failure;
   for (const bool borrows : rules.attempts()) {
     Chosen chosen = victims_in_order(rules, overlay, borrows);
-    if (chosen.victims.empty() && std::any_of(all.begin(), all.end(), is_reclaimed)) {
-      if (std::any_of(all.begin(), all.end(), is_left)) cut_short.push_back(borrows);
-      if (overlay.has_quota(borrows)) failure.end = SearchEnd::kBorrowersInVain;
-    }
+    const bool reclaims = chosen.victims.empty() && std::ranges::any_of(all, is_reclaimed);
+    const bool displaces = chosen.victims.empty() && std::ranges::any_of(all, is_displaced);
+    if ((reclaims || displaces) && std::ranges::any_of(all, is_left)) cut_short.push_back(borrows);
+    if (reclaims && overlay.has_quota(borrows)) failure.end = SearchEnd::kBorrowersInVain;
     overlay.restore_all();
     if (!chosen.victims.empty()) return chosen;
   }

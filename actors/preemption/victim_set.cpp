@@ -7,8 +7,11 @@ namespace tessera::core {
 namespace {
 
 /// Candidates lie in memory in the order of the rules.
-bool leaves_earlier(const Candidate* a, const Candidate* b) {
-  return std::tuple(!a->leaves_first(), a->gpus, a) < std::tuple(!b->leaves_first(), b->gpus, b);
+auto order_of_leaving(const Rules& rules) {
+  return [sign = rules.is_bound_by_smallest() ? -1 : 1](const Candidate* a, const Candidate* b) {
+    return std::tuple(!a->leaves_first(), sign * a->gpus, a) <
+           std::tuple(!b->leaves_first(), sign * b->gpus, b);
+  };
 }
 
 }  // namespace
@@ -19,6 +22,7 @@ VictimSet::LastOfQueues& VictimSet::side_of(const Candidate& candidate) {
 
 /// The cohorts above a queue must borrow too, so the last victims of a whole side are checked.
 bool VictimSet::add(Candidate& candidate) {
+  const auto leaves_earlier = order_of_leaving(rules_);
   LastOfQueues& side = side_of(candidate);
   Candidates& own = side[candidate.holder->queue];
   own.push_back(own.empty() ? &candidate : std::max(own.back(), &candidate, leaves_earlier));
@@ -52,7 +56,7 @@ Candidates VictimSet::needed_members() {
     for (auto each = members_.rbegin(); each != members_.rend(); ++each)
       overlay_.restore_if_spare(**each, borrows_);
     needed = overlay_.taken();
-    std::sort(needed.begin(), needed.end(), leaves_earlier);
+    std::sort(needed.begin(), needed.end(), order_of_leaving(rules_));
     if (!rules_.allows_in_turn(needed, borrows_) || !rules_.stays_fair(needed)) needed.clear();
   }
   overlay_.restore_all();

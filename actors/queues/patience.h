@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "actors/quota/ledger.h"
 #include "model/gang_id.h"
 
 namespace tessera::core {
@@ -27,6 +28,8 @@ struct Patience {
   /// This part of the gang had no room or no quota when they were found, and this part has none
   /// now. The cost is taken to fall in the same proportion.
   double lacked = 1, lacks = 1;
+  /// If it reclaims, this much of its queue's nominal quota is kept from later gangs of that queue.
+  QuotaUse own_quota = {};
 
   /// Returns the GPU-seconds that an eviction at `queued_since` would have lost.
   double cost(std::int64_t queued_since) const;

@@ -174,7 +174,9 @@ void QueueState::remove(GangId gang) {
   unfinished_.erase(gang);
   blocked_.erase(gang);
   shape.patient_until = INT64_MIN;
+  if (owners_.contains(shape.id)) release_held_back();
   if (--shape.rows == 0) {
+    owners_.erase(shape.id);
     closed_.erase(&shape);
     shapes_.erase(*shape.text);
   }
@@ -210,12 +212,23 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
   const auto patience = row.shape->closed ? row.shape->hope.patience : nullptr;
   if (outcome.hope.patience != row.shape->hope.patience) row.shape->patient_until = INT64_MIN;
   row.shape->hope = outcome.hope;
-  if (!outcome.hope.patience) row.shape->hope.patience = patience;
+  set_patience(*row.shape, outcome.hope.patience ? outcome.hope.patience : patience);
   close(*row.shape, outcome.evaluated);
+}
+
+void QueueState::set_patience(Shape& shape, std::shared_ptr<const Patience> patience) {
+  if (patience && !patience->own_quota.empty()) {
+    owners_[shape.id] = &shape;
+  } else if (owners_.erase(shape.id) > 0) {
+    release_held_back();
+  }
+  shape.hope.patience = std::move(patience);
 }
 
 void QueueState::hold_back(Row& row, const TurnOutcome& outcome) {
   if (outcome.evaluated != outcome.gang) return;  // that one has come first
+  // It keeps no quota any more, or it and the gang that holds it back could wait for each other.
+  if (!row.shape->closed && owners_.contains(row.shape->id)) set_patience(*row.shape, nullptr);
   holds_back_ = true;
   const Rows& alike = row.shape->active;
   for (auto each = alike.find(&row); each != alike.end(); ++each) {
@@ -390,8 +403,11 @@ std::int64_t QueueState::end_patience(std::int64_t now) {
     next = std::min(next, shape->patient_until);
   }
   for (const Waiting& waiting : ended) {
+    const std::shared_ptr<const Patience> patience = rows_.at(waiting.gang).shape->hope.patience;
     remove(waiting.gang);
     submit(waiting, now, "alone " + core::text(waiting.gang));
+    // It keeps its quota until its turn, which may come after that of later gangs.
+    if (!patience->own_quota.empty()) set_patience(*rows_.at(waiting.gang).shape, patience);
   }
   return next;
 }
@@ -510,6 +526,10 @@ Window QueueState::window(std::size_t most) const {
   window.waits_for_placement = std::any_of(
       closed_.begin(), closed_.end(), [](const Shape* shape) { return shape->hope.placements; });
   window.head_follows_use = head_follows_use();
+  for (const auto& [id, shape] : owners_) {
+    if (!shape->active.empty())
+      window.owners.push_back({item_of(**shape->active.begin()), std::ssize(shape->active)});
+  }
   if (refused_head_ == kNoGang) add_items(most, window);
   return window;
 }

@@ -101,6 +101,7 @@ class QueueState {
   void hold_back(Row& row, const TurnOutcome& outcome);
   bool is_held_back(const Row& row) const { return row.held_back == held_back_; }
   void release_held_back();
+  void set_patience(Shape& shape, std::shared_ptr<const Patience> patience);
   void set_sticky(Row& row, bool sticky);
   void set_holder(GangId gang, bool is_holder);
   bool head_follows_use() const { return strict() && !in_rounds() && !lanes_.empty(); }
@@ -141,6 +142,7 @@ class QueueState {
   Rows heads_;  // the first row of each open shape; in a StrictFIFO queue of sequential order also
                 // the first row of each closed shape
   std::set<Shape*> closed_;
+  std::map<std::uint32_t, const Shape*> owners_;  // Their patience keeps quota. The key is the id.
   std::set<Row*, Before> aside_;
   std::set<std::pair<std::int64_t, GangId>> back_offs_;  // (not_before, gang)
   std::set<std::pair<std::int64_t, GangId>> insisting_;  // (insists_until, gang)

@@ -163,6 +163,12 @@ struct Blocked {
   std::vector<FlavorId> flavors = {};  // as of Hope; empty: any
 };
 
+/// The gangs of one shape that wait patiently to reclaim.
+struct PatientOwners {
+  WindowItem first;  // Its patience is set.
+  std::int64_t count = 1;
+};
+
 struct Window {
   std::uint32_t queue = 0;        // position in Directory::queues()
   std::vector<WindowItem> items;  // They are sorted by lane.
@@ -179,7 +185,8 @@ struct Window {
   std::vector<Blocked> blocked = {};   // the first refused gangs that are due, in order
   bool holds_back = false;             // some wait with the reason Reserved
   std::vector<Sleeper> sleeping = {};  // It is filled only if the step has asked for it.
-  bool head_follows_use = false;       // It is a StrictFIFO queue with lanes.
+  std::vector<PatientOwners> owners = {};
+  bool head_follows_use = false;  // It is a StrictFIFO queue with lanes.
 };
 
 /// What became of a workload of a window.
@@ -192,7 +199,7 @@ enum class Turn : std::uint8_t {
   kNotNominated,  // something other than room and quota forbids an evaluation
   kPreempting,    // rounds: it waits for its victims, as the first of its queue
   kPromised,      // it leaves its queue, since room is held for it
-  kReserved,      // it fits, but only on hosts that are reserved
+  kReserved,      // it fits, but only on reserved hosts or on the quota of a patient gang
 };
 
 struct TurnOutcome {

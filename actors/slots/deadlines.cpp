@@ -82,6 +82,7 @@ auto withdrawal_table(const WithdrawalCondition& gang) {
       at_once(gang.was_scaled_from_zero, kEvict,
               {kWithdrawn, "it was scaled up from zero, so it is queued again"}),
       at_once(gang.has_lost_room, kBackOff, kLostRoom),
+      at_once(gang.is_dead_pod, kHandOver, {kNodeFailures, "its pod is left on a dead node"}),
   });
 }
 

@@ -49,6 +49,7 @@ struct WithdrawalCondition {
   bool is_denied = false;  // No pod runs, and the API server denies the writes that start it.
   bool was_scaled_from_zero = false;
   bool has_lost_room = false;  // No pod runs, and pods that were to yield have kept a node.
+  bool is_dead_pod = false;  // It is one pod, which stays Terminating on a node that is not ready.
 };
 
 /// What an admitted gang waits for, while none of its pods is being stopped.

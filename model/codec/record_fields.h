@@ -69,7 +69,8 @@ inline constexpr auto kFields<GangFacts> = fields<GangFacts>(
     field("admittedLimit", &GangFacts::admitted_limit),
     field("awaitsPods", &GangFacts::awaits_pods), field("budgets", &GangFacts::budgets),
     field("finished", &GangFacts::finished), field("heldBy", &GangFacts::held_by),
-    field("lostSlots", &GangFacts::lost_slots), field("maxExecTime", &GangFacts::max_exec_time),
+    field("isEmpty", &GangFacts::is_empty), field("lostSlots", &GangFacts::lost_slots),
+    field("maxExecTime", &GangFacts::max_exec_time),
     field("neverPreempts", &GangFacts::never_preempts), field("obstacle", &GangFacts::obstacle),
     field("protection", &GangFacts::protection), field("repair", &GangFacts::repair),
     field("suspectNodes", &GangFacts::suspect_nodes));
@@ -140,11 +141,11 @@ template <>
 inline constexpr auto kFields<BudgetChanges> = fields<BudgetChanges>(field("budgetCounts",
                                                                            &BudgetChanges::counts));
 template <>
-inline constexpr auto kFields<Handover> = fields<Handover>(field("ended", &Handover::ended),
-                                                           field("gpus", &Handover::gpus),
-                                                           field("origin", &Handover::origin),
-                                                           field("run", &Handover::run),
-                                                           field("taken", &Handover::is_taken));
+inline constexpr auto kFields<Handover> = fields<Handover>(
+    field("ended", &Handover::ended), field("gpus", &Handover::gpus),
+    field("origin", &Handover::origin), field("pods", &Handover::pods),
+    field("podsEnd", &Handover::pods_end), field("priority", &Handover::priority, INT64_MAX),
+    field("run", &Handover::run), field("taken", &Handover::is_taken));
 template <>
 inline constexpr auto kFields<HandoverList> = fields<HandoverList>(field("handovers",
                                                                          &HandoverList::handovers));

@@ -167,8 +167,10 @@ template <>
 inline constexpr auto kNames<Predecessor::Outcome> = Predecessor::kOutcomeNames;
 template <>
 inline constexpr auto kFields<Predecessor> = fields<Predecessor>(
+    field("displacesOlderFrom", &Predecessor::displaces_older_from),
     field("ended", &Predecessor::ended), field("gpus", &Predecessor::gpus),
     field("origin", &Predecessor::origin), field("outcome", &Predecessor::outcome),
+    field("priority", &Predecessor::priority, INT64_MAX),
     field("yieldsUntil", &Predecessor::yields_until));
 
 template <>
@@ -179,7 +181,7 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("backsOff", &WorkloadStatus::backs_off), field("budgets", &WorkloadStatus::budgets),
     field("checks", &WorkloadStatus::checks), field("conditions", &WorkloadStatus::conditions),
     field("evicted", &WorkloadStatus::evicted), field("failed", &WorkloadStatus::failed),
-    field("finished", &WorkloadStatus::finished),
+    field("finished", &WorkloadStatus::finished), field("isEmpty", &WorkloadStatus::is_empty),
     field("limitIsEnforced", &WorkloadStatus::limit_is_enforced),
     field("lostNode", &WorkloadStatus::in_repair),
     field("lostSince", &WorkloadStatus::lost_since, INT64_MIN),

@@ -186,6 +186,9 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
       return behind_text(decision, form);
     case Reason::kReserved:
       return "it fits only on hosts that are reserved for " + decision.detail;
+    case Reason::kQuotaKept:
+      return "the rest of its queue's quota is kept for " + decision.detail +
+             ", which waits to reclaim it";
     case Reason::kPatience:
       return std::string(core::reason_meaning(decision.reason));
     case Reason::kInactive:
@@ -347,6 +350,7 @@ std::string kueue_reason(const ClusterView& cluster, const Decision& decision) {
     case Reason::kBackoff:
     case Reason::kReserved:
     case Reason::kLocality:
+    case Reason::kQuotaKept:
     case Reason::kBehindHead:
       return "Pending";
     default:

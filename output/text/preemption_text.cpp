@@ -84,6 +84,9 @@ std::string predecessor_text(const core::Predecessor& predecessor,
     return "It does not continue " + named + " and had only " +
            counted(predecessor.gpus, "GPU", "GPUs") + ".";
   return "It continues " + named + "." +
+         (predecessor.displaces_older_from == INT64_MAX
+              ? " Its pods have changed, so it displaces only gangs that have started since."
+              : "") +
          (predecessor.yields_until == 0
               ? ""
               : " A gang that has waited for backfill.maxDelay goes before it.");

@@ -388,6 +388,7 @@ void release(core::WorkloadState& gang, std::int64_t now) {
   gang.facts.budgets.clear();
   gang.facts.repair = {};
   gang.facts.lost_slots = 0;
+  gang.facts.is_empty = false;
   gang.growth_reason = core::Reason::kNone;
   gang.checks.clear();
   gang.passed_check.reset();

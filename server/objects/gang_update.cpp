@@ -342,6 +342,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.budgets = gang.facts.budgets;
   if (gang.passed_check) status.checks.push_back(*gang.passed_check);
   status.spares_others = gang.facts.never_preempts;
+  status.is_empty = gang.facts.is_empty;
   if (out.held_by.empty())
     out.held_by = gang.facts.awaits_pods ? core::kMissingPods : gang.facts.held_by;
   if (!gang.admission) {

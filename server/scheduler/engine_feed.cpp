@@ -457,7 +457,8 @@ void EngineFeed::take(const core::RefusedWorkload& refused) {
   const bool is_of_siblings =
       reason == core::Reason::kSpread || (reason == core::Reason::kTopologyFit && !refused.round);
   if (refused.reason == core::Reason::kNone || reason == core::Reason::kReserved ||
-      reason == core::Reason::kPatience || reason == core::Reason::kLocality || is_of_siblings) {
+      reason == core::Reason::kQuotaKept || reason == core::Reason::kPatience ||
+      reason == core::Reason::kLocality || is_of_siblings) {
     core::Reason& known = shapes_[core::text_hash(
         shape_of(*refused.workload, known_->directory.queues().at(refused.cluster_queue)))];
     // The connector may resume a job with these reasons, to see which tolerations its pods get.

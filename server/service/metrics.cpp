@@ -54,7 +54,12 @@ void add_queues(const std::map<std::string, QueueUsage>& queues, Registry& regis
       gauges_of(registry, "resource_nominal_quota", "The nominal quota of a queue.");
   const auto active =
       gauges_of(registry, "admitted_active_workloads", "Workloads that hold quota.");
+  const auto within_quota =
+      gauges_of(registry, "pending_within_quota_since_timestamp_seconds",
+                "When the longest wait of a workload that fits its queue's unused quota began.");
   for (const auto& [queue, usage] : queues) {
+    if (usage.waits_within_quota_since)
+      within_quota({{"queue", queue}}, seconds(*usage.waits_within_quota_since));
     active({{"queue", queue}}, usage.admitted);
     pending({{"queue", queue}, {"reason", "Pending"}}, 0);
     for (const auto& [reason, count] : usage.pending)
@@ -145,6 +150,18 @@ struct Metrics::State {
       queue(shown_queue(name)).stalled->Increment(gpu_seconds);
   }
 
+  void add_idle_gangs(Registry& scrape) {
+    const auto idle = gauges_of(scrape, "kubernetes_idle_gang_since_timestamp_seconds",
+                                "Since when a gang has held nodes without working.");
+    std::map<std::string, std::int64_t> earliest;  // by queue
+    const std::lock_guard lock(mutex);
+    for (const auto& [gang, each] : idle_gangs) {
+      std::int64_t& since = earliest.try_emplace(each.queue, each.since).first->second;
+      since = std::min(since, each.since);
+    }
+    for (const auto& [name, since] : earliest) idle({{"queue", name}}, seconds(since));
+  }
+
   void add_sources(Registry& scrape) {
     const auto age =
         gauges_of(scrape, "kubernetes_watch_age_seconds",
@@ -205,6 +222,7 @@ struct Metrics::State {
   std::mutex mutex;
   std::map<std::string, Queue> queues;
   StallMeter stalls;
+  std::map<std::string, IdleGang> idle_gangs;
   std::map<std::string, std::int64_t> watch_ages;
   std::set<std::string> unavailable;
   std::atomic<ClusterRole> role = ClusterRole::kNone;
@@ -273,6 +291,11 @@ void Metrics::set_sources(std::map<std::string, std::int64_t> ages,
   state_->unavailable = std::move(unavailable);
 }
 
+void Metrics::set_idle_gang(const std::string& key, std::optional<IdleGang> gang) {
+  const std::lock_guard lock(state_->mutex);
+  gang ? void(state_->idle_gangs[key] = *std::move(gang)) : void(state_->idle_gangs.erase(key));
+}
+
 void Metrics::set_role(ClusterRole role) {
   state_->role = role;
   state_->leader.Add({}).Set(role == ClusterRole::kLeader ? 1 : 0);
@@ -290,6 +313,7 @@ std::string Metrics::text(const Gauges& gauges) const {
     add_queues(gauges.queues, now);
     add_room(gauges, now);
     add_accounts(gauges.accounts, now);
+    state_->add_idle_gangs(now);
   }
   state_->add_sources(now);
   const auto depth = gauges_of(now, "mailbox_depth", "Messages that wait for an actor.");

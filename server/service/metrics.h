@@ -32,6 +32,12 @@ class Metrics {
     std::int64_t now = 0;  // This is on the clock of note_gang().
   };
 
+  /// A gang that holds nodes without working.
+  struct IdleGang {
+    std::string queue;
+    std::int64_t since = 0;  // This is a wall time.
+  };
+
   explicit Metrics(std::string version);
   ~Metrics();
 
@@ -46,6 +52,8 @@ class Metrics {
   void count_request(const std::string& verb, int code);
   void count_relist(const std::string& resource);
   void time_release(std::int64_t nanoseconds);
+  /// Without a value, the gang of that key works or has no nodes.
+  void set_idle_gang(const std::string& key, std::optional<IdleGang> gang);
   /// A standby leaves out the gauges about the cluster, so that sums over replicas are right.
   void set_role(ClusterRole role);
   /// Both name resources. The ages are those of their watches, in nanoseconds.

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/views/queue_usage.h"
 
+#include <algorithm>
+#include <array>
+
 #include "server/api/item_table.h"
 #include "server/objects/canonical_text.h"
 #include "server/objects/gang_update.h"
@@ -26,6 +29,30 @@ std::string usage_text(const std::string& name, const QueueUsage& usage) {
   }
   return R"({"queue":)" + json_string(name) + R"(,"admitted":)" + std::to_string(usage.admitted) +
          R"(,"pending":{)" + joined(pending, ",") + R"(},"quotas":[)" + joined(quotas, ",") + "]}";
+}
+
+/// The gang may take its GPUs from any one flavor.
+bool fits_unused_quota(const core::Workload& workload, const QueueUsage& usage) {
+  const std::int64_t gpus = workload.least_gpus();
+  return gpus > 0 && std::ranges::any_of(usage.quotas, [&](const auto& each) {
+           const auto& [column, quota] = each;
+           return column.second == topology::gpu_resource().view() && quota.nominal &&
+                  gpus <= *quota.nominal - quota.reserved;
+         });
+}
+
+void note_waits_within_quota(const ClusterState& state, std::map<std::string, QueueUsage>& queues) {
+  using enum core::Reason;
+  constexpr std::array kForRoom = {kTopologyFit, kFragmented, kQuota,   kQuotaParent,
+                                   kPreempting,  kReserved,   kPatience};
+  for (const live::GangPtr& gang : state.gangs) {
+    if (!gang->waits() || !std::ranges::contains(kForRoom, gang->reason)) continue;
+    QueueUsage& usage = queues.at(shown_queue(gang->cluster_queue));
+    const std::int64_t since = gang->queued_since();
+    if (since < usage.waits_within_quota_since.value_or(INT64_MAX) &&
+        fits_unused_quota(*gang->workload, usage))
+      usage.waits_within_quota_since = since;
+  }
 }
 
 }  // namespace
@@ -87,6 +114,7 @@ std::map<std::string, QueueUsage> queue_usage(const ClusterState& state, const S
       }
     }
   }
+  note_waits_within_quota(state, out);
   return out;
 }
 

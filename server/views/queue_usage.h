@@ -27,6 +27,9 @@ struct QueueUsage {
   void add_nominal(const core::KaiQueueRecord& queue);
 
   std::int64_t admitted = 0, waiting_gpus = 0;
+  /// The longest wait for room or quota of a gang whose GPUs fit the unused nominal quota began
+  /// then.
+  std::optional<std::int64_t> waits_within_quota_since;
   std::map<std::string, std::int64_t> pending;                  // by reason
   std::map<std::pair<std::string, std::string>, Quota> quotas;  // by flavor and resource
 };

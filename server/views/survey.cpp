@@ -84,6 +84,7 @@ bool affects_others(const core::WorkloadState& gang) {
 
 bool names_other_workloads(const core::Decision& decision) {
   return decision.preemption || decision.reason == core::Reason::kReserved ||
+         decision.reason == core::Reason::kQuotaKept ||
          decision.reason == core::Reason::kBehindHead;
 }
 
@@ -148,8 +149,14 @@ struct Survey::Planned {
       return std::pair(std::string_view(gang.cluster_queue), gang.workload->total_gpus());
     };
     std::set<std::pair<std::string_view, std::int64_t>> searching;
+    asked_queues.clear();
+    for (const std::size_t position : asked)
+      asked_queues.insert(waiting.at(position)->cluster_queue);
     for (const auto& [position, gang] : waiting) {
-      if (asked.contains(position) || affects_others(*gang)) searching.insert(likeness(*gang));
+      const bool may_keep_quota =
+          gang->reason == core::Reason::kPatience && asked_queues.contains(gang->cluster_queue);
+      if (asked.contains(position) || affects_others(*gang) || may_keep_quota)
+        searching.insert(likeness(*gang));
     }
     const bool needs_all = engine.profile().rounds == config::Rounds::kKueue;
     sparing.clear();
@@ -164,7 +171,8 @@ struct Survey::Planned {
   void plan_for_reasons() {
     std::set<std::size_t> asked;
     for (const auto& [position, gang] : waiting) {
-      if (gang->reason == core::Reason::kPatience || gang->reason == core::Reason::kLocality)
+      if (gang->reason == core::Reason::kPatience || gang->reason == core::Reason::kLocality ||
+          gang->reason == core::Reason::kQuotaKept)
         asked.insert(position);
     }
     plan_all(asked);
@@ -172,14 +180,22 @@ struct Survey::Planned {
 
   void plan_one(std::size_t asked) {
     if (has_answers({asked})) return;
-    if (!engine.stands_alone(asked) || may_reserve()) return plan_all({asked});
+    const auto may_keep_its_quota = [&](const auto& each) {
+      return each.second->reason == core::Reason::kPatience &&
+             each.second->cluster_queue == waiting.at(asked)->cluster_queue;
+    };
+    if (!engine.stands_alone(asked) || may_reserve() ||
+        std::ranges::any_of(waiting, may_keep_its_quota))
+      return plan_all({asked});
     sparing.clear();
     plan({asked});
   }
 
   bool has_answers(const std::set<std::size_t>& asked) const {
-    return has_all &&
-           std::ranges::none_of(asked, [&](std::size_t each) { return sparing.contains(each); });
+    return has_all && std::ranges::all_of(asked, [&](std::size_t each) {
+             return !sparing.contains(each) &&
+                    asked_queues.contains(waiting.at(each)->cluster_queue);
+           });
   }
 
   void plan(const std::vector<std::size_t>& positions) {
@@ -242,8 +258,9 @@ struct Survey::Planned {
   /// The keys are names, because a test of a remedy gives admitted gangs new positions.
   std::map<std::string, live::GangPtr> in_repair;
   std::vector<core::Decision> decisions;
-  std::set<std::size_t> sparing;  // These gangs have searched for no victims in `decisions`.
-  bool has_all = false;           // `decisions` are those of all waiting gangs
+  std::set<std::size_t> sparing;       // These gangs have searched for no victims in `decisions`.
+  std::set<std::string> asked_queues;  // Their patient gangs have.
+  bool has_all = false;                // `decisions` are those of all waiting gangs
   KeptCensus censuses{engine};
   std::vector<output::HostUse> uses;
   bool has_censuses = false, is_counted = false;  // They are up to date; and `uses` too.

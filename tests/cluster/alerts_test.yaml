@@ -78,3 +78,24 @@ tests:
     - exp_labels: {severity: info}
       exp_annotations:
         summary: Workloads name a queue that does not exist. Run kubectl get gangs -A.
+# Gangs that start one after the other raise nothing, but one that stays idle does.
+- interval: 1m
+  input_series:
+  - {series: 'tessera_kubernetes_idle_gang_since_timestamp_seconds{job="tessera",queue="busy"}', values: 0+60x300}
+  - {series: 'tessera_kubernetes_idle_gang_since_timestamp_seconds{job="tessera",queue="a"}', values: 0x300}
+  - {series: 'tessera_pending_within_quota_since_timestamp_seconds{job="tessera",queue="b"}', values: 0x300}
+  alert_rule_test:
+  - {alertname: TesseraGangIdle, eval_time: 30m}
+  - {alertname: TesseraQueueWaitsWithinQuota, eval_time: 3h}
+  - alertname: TesseraGangIdle
+    eval_time: 40m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: tessera, queue: a}
+      exp_annotations:
+        summary: A gang of queue a holds nodes without working. Run kubectl get gangs -A.
+  - alertname: TesseraQueueWaitsWithinQuota
+    eval_time: 4h
+    exp_alerts:
+    - exp_labels: {severity: warning, job: tessera, queue: b}
+      exp_annotations:
+        summary: A workload of queue b waits although the queue has the quota. Run tessera explain.

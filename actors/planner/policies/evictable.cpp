@@ -139,10 +139,53 @@ bool may_evict_from_cohort(const PlanContext& context, const Workload& gang, con
   return stays_within_quota(context, gang, queue, claimed);
 }
 
+bool reclaims_without_own_victims(const PlanContext& context, const Workload& gang,
+                                  const PlanQueue& queue) {
+  if (queue.preemption.within_cohort == Whom::kNever) return false;
+  const Ledger& ledger = context.worlds->current().ledger();
+  return passes_in_some_flavor(context, gang, queue, {},
+                               [&](QuotaColumn column, std::int64_t asked, std::int64_t) {
+                                 return ledger.stays_below_root(queue.quota.value(), column, asked);
+                               });
+}
+
 bool has_lent_quota(const PlanContext& context, const Workload& gang, const PlanQueue& queue,
                     const std::set<GangId>& claimed) {
   return has_borrowers(context.worlds->current().ledger(), gang, queue) &&
          stays_within_quota(context, gang, queue, claimed);
+}
+
+std::string borrowed_resource_text(const PlanContext& context, const Workload& gang,
+                                   const PlanQueue& queue) {
+  const bool reclaims_only_own_quota =
+      !queue.is_kai && queue.quota && queue.preemption.within_cohort != Whom::kNever &&
+      !queue.preemption.while_borrowing && context.options->fair_sharing.empty();
+  const Symbol gpu = topology::gpu_resource();
+  const PlanGroup* group = reclaims_only_own_quota ? group_of(queue, gpu) : nullptr;
+  if (group == nullptr || group->covered.size() == 1 ||
+      context.options->profile.victims == config::Victims::kKueue)
+    return "";
+  const Ledger& ledger = context.worlds->current().ledger();
+  const QuotaNode node = queue.quota.value();
+  const Amounts request = least_request(gang, queue);
+  QuotaUse own =
+      evictable_quota(context.worlds->holders(), gang, node, queue.preemption.within_queue);
+  for (const FlavorId flavor : group->flavors) {
+    const auto column_of = [&](Symbol resource) {
+      return ledger.column(node, context.definitions->flavors[index(flavor)].name, resource);
+    };
+    const auto would_borrow = [&](const topology::Amount& asked) {
+      const std::optional<QuotaColumn> column = column_of(asked.resource);
+      return column && !ledger.stays_below_root(node, *column, asked.value) &&
+             !ledger.fits_nominal(node, {{*column, asked.value - own[*column]}});
+    };
+    if (request.get(gpu) == 0 || !column_of(gpu) || would_borrow({gpu, request.get(gpu)})) continue;
+    const auto other = std::ranges::find_if(request, would_borrow);
+    if (other == request.end() || !has_borrowers(ledger, gang, queue)) return "";
+    return "it may not reclaim its queue's GPUs, because it would borrow " +
+           std::string(other->resource.view());
+  }
+  return "";
 }
 
 std::string vain_reclaim_text(const PlanContext& context, const Workload& gang,

@@ -42,4 +42,13 @@ bool has_lent_quota(const PlanContext& context, const Workload& gang, const Plan
 std::string vain_reclaim_text(const PlanContext& context, const Workload& gang,
                               const PlanQueue& queue);
 
+/// Returns true if the gang may reclaim without first evicting gangs of its own queue.
+bool reclaims_without_own_victims(const PlanContext& context, const Workload& gang,
+                                  const PlanQueue& queue);
+
+/// Returns an empty text unless the gang stays within its queue's quota of GPUs, but may not
+/// reclaim them because it would borrow another resource.
+std::string borrowed_resource_text(const PlanContext& context, const Workload& gang,
+                                   const PlanQueue& queue);
+
 }  // namespace tessera::core

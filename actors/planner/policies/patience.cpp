@@ -5,6 +5,7 @@
 
 #include "actors/planner/evaluation/room_needs.h"
 #include "actors/planner/policies/evictable.h"
+#include "actors/planner/policies/kept_quota.h"
 #include "actors/preemption/free_room.h"
 #include "actors/preemption/new_admissions.h"
 
@@ -59,13 +60,15 @@ double lacking_part(const Attempt& attempt) {
 }
 
 std::shared_ptr<const Patience> open_patience(const PlanContext& context, const WindowItem& gang,
-                                              Preemption found, double lacking) {
+                                              Preemption found, double lacking,
+                                              std::optional<QuotaNode> keeps_quota_in) {
   const bool knows_time = context.now != INT64_MIN && context.options->now != 0;
   if (!knows_time || context.options->profile.max_patience == 0) return nullptr;
   if (context.new_admissions != nullptr) context.new_admissions->withdraw(found);
   Patience patience = patience_of(context, *gang.workload, found);
   if (patience.end(gang.queued_since) <= context.time()) return nullptr;
   patience.lacked = patience.lacks = lacking;
+  if (keeps_quota_in) patience.own_quota = reclaimed_quota(context, found, *keeps_quota_in);
   return std::make_shared<Patience>(std::move(patience));
 }
 
@@ -90,7 +93,9 @@ std::set<GangId> new_admissions_in_its_way(const PlanContext& context, const Wor
   const QuotaNode own = queue.quota.value();
   const Holders& holders = context.worlds->holders();
   // A search takes borrowers first, and then the lowest priority of the gang's own queue.
-  const bool reclaims = may_evict_from_cohort(context, gang, queue, {});
+  const bool reclaims = context.options->fair_sharing.empty()
+                            ? reclaims_without_own_victims(context, gang, queue)
+                            : queue.preemption.within_cohort != PreemptionPolicy::Whom::kNever;
   const PreemptionPolicy policy =
       reclaims ? PreemptionPolicy{.within_cohort = queue.preemption.within_cohort}
                : PreemptionPolicy{.within_queue = queue.preemption.within_queue};

@@ -13,7 +13,8 @@ double lacking_part(const Attempt& attempt);
 
 /// Returns the patience of the gang if it has not ended yet, and otherwise null.
 std::shared_ptr<const Patience> open_patience(const PlanContext& context, const WindowItem& gang,
-                                              Preemption found, double lacking = 1);
+                                              Preemption found, double lacking = 1,
+                                              std::optional<QuotaNode> keeps_quota_in = {});
 
 /// Returns the patience from the last search of the gang's shape, for the part that it lacks now.
 /// The result is null if that or one of the victims has ended, so that the gang needs a new search.

@@ -149,7 +149,11 @@ bool Preemptor::is_worth_searching(const Workload& workload, const PlanQueue& qu
 
 bool Preemptor::has_room_with(const Workload& workload, const PlanQueue& queue,
                               const PreemptionPolicy& policy) {
-  const Evictable evictable = evictable_by(workload, queue.quota.value(), policy);
+  Evictable evictable = evictable_by(workload, queue.quota.value(), policy);
+  if (displaces()) {
+    evictable.gangs.append_range(evictable_only_by_policy(workload, queue));
+    std::ranges::sort(evictable.gangs);
+  }
   std::size_t gangs = 0;
   for (const auto& [node, priority] : evictable.queues)
     gangs += context_.worlds->holders().of(node).size();
@@ -172,7 +176,7 @@ void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
   spared_ = std::move(spared);
   closed_.reset();
   blocking_budget_.clear();
-  reclaims_in_vain_ = false;
+  reclaims_in_vain_ = spares_owner_ = false;
   std::set<GangId> above;
   for (std::vector open{gang}; !open.empty();) {
     const GangId victim = open.back();
@@ -238,11 +242,61 @@ std::unique_ptr<Rules> Preemptor::kueue_rules(const Contest& contest,
                             : fair_rules(contest, policy, strategies, fair_shares_);
 }
 
-std::unique_ptr<Rules> Preemptor::displacement(const Contest& contest) {
+std::unique_ptr<Rules> Preemptor::displacement(const Contest& contest,
+                                               std::unique_ptr<Rules> policy) {
   const bool has_kai_queues = !context_.definitions->inventory->kai_queues.empty();
   return displacement_rules(
-      contest, {displaces_below_, (context_.options->profile.kai_actions & config::kReclaim) != 0,
-                has_kai_queues ? &guarantees_.shares() : nullptr, &retry_at_});
+      contest,
+      {displaces_below_, (context_.options->profile.kai_actions & config::kReclaim) != 0,
+       has_kai_queues ? &guarantees_.shares() : nullptr, &retry_at_,
+       !context_.options->fair_sharing.empty(), &spares_owner_},
+      std::move(policy));
+}
+
+/// Its predecessor's pods may still hold the room that it needs, so it does not use the policy of
+/// its queue yet. It asks for a retry.
+bool Preemptor::awaits_old_pods(const Workload& workload) {
+  const PredecessorPtr& predecessor = workload.status.predecessor;
+  const std::int64_t until = is_continued(predecessor) ? predecessor->displaces_older_from : 0;
+  if (until == 0 || until == INT64_MAX || until <= context_.now) return false;
+  retry_at_ = std::min(retry_at_, until);
+  return true;
+}
+
+/// Returns the gangs that the policy of the queue may let the gang evict, and that it cannot
+/// displace.
+std::vector<GangId> Preemptor::evictable_only_by_policy(const Workload& workload,
+                                                        const PlanQueue& queue) {
+  if (queue.is_kai || awaits_old_pods(workload)) return {};
+  const PredecessorPtr& predecessor = workload.status.predecessor;
+  const std::int64_t displaced_priority =
+      std::min(workload.priority, is_continued(predecessor) ? predecessor->priority : INT64_MAX);
+  std::vector<GangId> found;
+  for (const auto& [node, highest] :
+       evictable_by_policy(books().ledger(), workload, queue.quota.value(), queue.preemption)
+           .queues) {
+    for (const Holder& each : context_.worlds->holders().of(node)) {
+      if (each.priority > highest) break;
+      const bool may_be_safe = each.gpus >= displaces_below_ || each.priority > displaced_priority;
+      if (may_be_safe && !claimed().contains(each.admitted.gang) &&
+          !is_displaceable(*each.admitted.workload, workload, displaces_below_))
+        found.push_back(each.admitted.gang);
+    }
+  }
+  return found;
+}
+
+/// Some racks need victims of both kinds, so a second search adds those of the queue's policy.
+Preemption Preemptor::search_displacing(const PlanQueue& queue, const Demand& demand) {
+  Preemption found = choose(
+      demand, [&](const Contest& contest) { return displacement(contest, nullptr); }, may_shrink(),
+      evictable_by(*demand.workload, demand.queue, queue.preemption));
+  if (!found.victims.empty() || evictable_only_by_policy(*demand.workload, queue).empty())
+    return found;
+  const auto both = [&](const Contest& contest) {
+    return displacement(contest, kueue_rules(contest, queue.preemption));
+  };
+  return choose(demand, both, may_shrink());
 }
 
 /// Only rounds use the rank of a resource group's only flavor.
@@ -347,7 +401,10 @@ std::string Preemptor::obstacle(const Workload& workload, const PlanQueue& queue
   if (!blocking_budget_.empty())
     return "the disruption budget " + blocking_budget_ +
            " does not allow the evictions that would make room";
-  return reclaims_in_vain_ ? vain_reclaim_text(context_, workload, queue) : "";
+  if (spares_owner_)
+    return "its queue borrows, so it displaces no gang that could reclaim its quota from it";
+  return reclaims_in_vain_ ? vain_reclaim_text(context_, workload, queue)
+                           : borrowed_resource_text(context_, workload, queue);
 }
 
 /// Who has evicted whom concerns single gangs, and not requests.
@@ -357,7 +414,7 @@ bool Preemptor::may_share(const PlanQueue& queue, const Demand& demand) const {
   const bool has_past =
       !spared_.empty() || (context_.new_admissions != nullptr &&
                            context_.new_admissions->bars_any_from(*demand.workload, queue.name));
-  const bool reclaims = !displaces() && books().ledger().has_parent(demand.queue) &&
+  const bool reclaims = books().ledger().has_parent(demand.queue) &&
                         queue.preemption.within_cohort != PreemptionPolicy::Whom::kNever;
   return shares && !has_past && reclaims && books().ledger().fits_nominal(demand.queue, demand.use);
 }
@@ -388,16 +445,16 @@ std::optional<Preemption> Preemptor::search_shared(const PlanQueue& queue, const
 
 Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
   if (is_forbidden(*demand.workload)) return {};
+  if (!displaces() && awaits_old_pods(*demand.workload)) return {};
   if (queue.is_kai && !displaces()) return search_kai(demand);
   books().open_locks(demand.workload->gang);
+  if (displaces()) return search_displacing(queue, demand);
   std::optional<PromisesAside> aside;
-  if (context_.options->profile.hold && !displaces()) aside.emplace(books(), demand.queue);
+  if (context_.options->profile.hold) aside.emplace(books(), demand.queue);
   if (may_share(queue, demand)) {
     if (std::optional<Preemption> found = search_shared(queue, demand)) return *std::move(found);
   }
-  const auto rules = [&](const Contest& contest) {
-    return displaces() ? displacement(contest) : kueue_rules(contest, queue.preemption);
-  };
+  const auto rules = [&](const Contest& contest) { return kueue_rules(contest, queue.preemption); };
   return choose(demand, rules, may_shrink(),
                 evictable_by(*demand.workload, demand.queue, queue.preemption));
 }

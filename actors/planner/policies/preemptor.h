@@ -69,8 +69,8 @@ class Preemptor {
                                             const Demand& demand);
   /// For a gang tree or a gang of a KAI Queue, which take any flavors that fit.
   Preemption search_whole(const Workload& workload, const PlanQueue& queue);
-  /// Says what has defeated the searches since search_for(), if that is a budget or the places of
-  /// the borrowers. Otherwise the text is empty.
+  /// Says what has defeated the searches since search_for(), if that is a budget, the places of
+  /// the borrowers, or that the gang would borrow. Otherwise the text is empty.
   std::string obstacle(const Workload& workload, const PlanQueue& queue) const;
 
   /// Books what the gang is to get, and claims its victims. If the gang runs, it is to grow, unless
@@ -107,7 +107,10 @@ class Preemptor {
   Evictable evictable_by(const Workload& workload, QuotaNode queue, const PreemptionPolicy& policy);
   bool has_room_with(const Workload& workload, const PlanQueue& queue,
                      const PreemptionPolicy& policy);
-  std::unique_ptr<Rules> displacement(const Contest& contest);
+  std::unique_ptr<Rules> displacement(const Contest& contest, std::unique_ptr<Rules> policy);
+  bool awaits_old_pods(const Workload& workload);
+  std::vector<GangId> evictable_only_by_policy(const Workload& workload, const PlanQueue& queue);
+  Preemption search_displacing(const PlanQueue& queue, const Demand& demand);
   bool may_shrink() const;
   std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PreemptionPolicy& policy);
   bool may_share(const PlanQueue& queue, const Demand& demand) const;
@@ -136,6 +139,7 @@ class Preemptor {
   std::set<std::string> withdrawn_;  // Nobody needs to wait for these claimed gangs.
   std::string blocking_budget_;
   bool reclaims_in_vain_ = false;  // The borrowers would free the quota, but not the room.
+  bool spares_owner_ = false;      // A displacement has spared a gang that could reclaim.
   std::int64_t retry_at_ = INT64_MAX;
   std::int64_t displaces_below_ = 0;  // It is set only during displacing().
 };

@@ -290,10 +290,9 @@ class RepairTurns {
     if (!may_search_victims(terms)) return;
     const SlotSearch search(context_, gang);
     const PlanQueue* queue = search.queue();
-    const bool is_in_queue =
-        queue != nullptr &&
-        context_.definitions->directory.enter(*gang.workload).reason == Reason::kNone;
-    if (!is_in_queue) return;
+    // A queue on Hold stops only new admissions.
+    const Reason reason = context_.definitions->directory.enter(*gang.workload).reason;
+    if (queue == nullptr || (reason != Reason::kNone && reason != Reason::kQueueStopped)) return;
     Admitted repaired = gang;
     const auto find_victims = [&](const Admitted& tried) {
       repaired = tried;

@@ -82,6 +82,12 @@ spec:
                   outcome:
                     description: Continued if the gang gets its room back, and otherwise Expired or TooSmall.
                     type: string
+                  priority:
+                    description: Its priority. The gang displaces no gang of a higher one.
+                    type: integer
+                  displacesOlderFrom:
+                    description: Before this time, the gang displaces only gangs that were admitted after endedAt. It may be "never".
+                    type: string
                   yieldsUntil:
                     description: The gangs that are due until this time go first, because a protected one has waited for backfill.maxDelay.
                     type: string

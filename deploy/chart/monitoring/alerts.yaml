@@ -49,3 +49,15 @@ groups:
     labels: {severity: info}
     annotations:
       summary: Workloads name a queue that does not exist. Run kubectl get gangs -A.
+  - alert: TesseraGangIdle
+    expr: time() - tessera_kubernetes_idle_gang_since_timestamp_seconds{job="tessera"} > 1800
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: A gang of queue {{ $labels.queue }} holds nodes without working. Run kubectl get gangs -A.
+  - alert: TesseraQueueWaitsWithinQuota
+    expr: time() - tessera_pending_within_quota_since_timestamp_seconds{job="tessera"} > 10800
+    for: 30m
+    labels: {severity: warning}
+    annotations:
+      summary: A workload of queue {{ $labels.queue }} waits although the queue has the quota. Run tessera explain.

@@ -139,6 +139,7 @@ void GangActor::pass() {
   passed_at_ = calls_->now();
   rests_until_ = passed_at_ + kRestPerPod * static_cast<std::int64_t>(pods);
   reconcile();
+  report_idleness();
   if (gang_ && (gang_->promise || gang_->evicting || gang_->shed)) shared_.preemptions->wake();
   // The bindings and starts of released pods come one by one, and nothing waits for their pass.
   constexpr std::int64_t kRestAfterRelease = 100 * kMillisecond;
@@ -146,6 +147,20 @@ void GangActor::pass() {
   if (live::may_run(gang_) && start_.complete && census.waiting == 0 &&
       census.ready < census.running)
     rests_until_ = std::max(rests_until_, passed_at_ + kRestAfterRelease);
+}
+
+/// A gang that is below its minimum does no work even while some of its pods are ready.
+void GangActor::report_idleness() {
+  const bool holds_nodes = live::may_run(gang_) && !gang_->stored && gang_->admission->pods() > 0 &&
+                           !gang_->admission->is_delayed();
+  const core::GangProgress& progress = supervisor_.progress();
+  const bool is_idle =
+      holds_nodes && (supervisor_.census().ready == 0 || progress.since(core::Wait::kSlots) != 0);
+  if (std::exchange(holds_idle_nodes_, is_idle) == is_idle) return;
+  shared_.metrics.set_idle_gang(record_.name().key(),
+                                is_idle ? std::optional<server::Metrics::IdleGang>(
+                                              {gang_->cluster_queue, shared_.runtime.wall_time()})
+                                        : std::nullopt);
 }
 
 void GangActor::reconcile() {
@@ -261,6 +276,10 @@ std::optional<GangStatus> GangActor::waiting_status() {
       return GangStatus::of(RecordPhase::kWaiting, core::Reason::kBypassed,
                             bypassed_text(*gang_->workload, *each->second));
   }
+  if (const Pod* pod = dead_pod_of(shared_.mirror, *gang_->workload))
+    return GangStatus::of(RecordPhase::kWaiting, core::Reason::kTerminating,
+                          "its pod stays Terminating on node " + pod->node +
+                              ", which is not ready, and uses no quota");
   if (gang_->runs && record_.current() != nullptr)
     return GangStatus::of(RecordPhase::kWaiting, core::Reason::kGated,
                           "pods of an earlier admission still run");

@@ -63,6 +63,7 @@ class GangActor {
 
   bool awaits_responses();
   void pass();
+  void report_idleness();
   void reconcile();
   void retire() { idle_ = true, shared_.idle(record_.name()); }
   void follow_workload();
@@ -110,7 +111,7 @@ class GangActor {
   std::string why_evicted_;
   std::optional<bool> active_;  // spec.active as the scheduler last heard it
   bool idle_ = false, woken_ = false, ordering_ = false, had_gang_ = false;
-  bool had_job_ = false, has_warned_of_force_ = false;
+  bool had_job_ = false, has_warned_of_force_ = false, holds_idle_nodes_ = false;
   bool announced_;  // This leader or an earlier one has recorded the admission, and has sent its
                     // Event.
   std::int64_t changed_at_ = 0, passed_at_ = 0, rests_until_ = 0, announced_moves_ = 0;

@@ -167,6 +167,13 @@ bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang, bool 
   return std::ranges::any_of(pod_sets, std::bind_front(lacks_toleration, std::cref(mirror)));
 }
 
+const Pod* dead_pod_of(const Mirror& mirror, const core::Workload& workload) {
+  if (workload.origin.kind != "Pod") return nullptr;
+  const Members& members = mirror.members(workload.uid);
+  return members.size() == 1 && members.begin()->second->abandoned ? members.begin()->second
+                                                                   : nullptr;
+}
+
 bool makes_all_pods_at_once(const core::Workload& workload) {
   return ingest::control_of(workload).makes_all_pods_at_once;
 }

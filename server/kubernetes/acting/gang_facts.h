@@ -28,6 +28,9 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
 /// controller's gate, or get tolerations from admission plugins.
 bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang, bool outranks_others);
 
+/// Returns null unless the gang is one pod, which stays Terminating on a node that is not ready.
+const Pod* dead_pod_of(const Mirror& mirror, const core::Workload& workload);
+
 /// The pods of other kinds may come only after the first ones run.
 bool makes_all_pods_at_once(const core::Workload& workload);
 /// Returns true if a gang that is not suspended has too few pods to start.

@@ -241,8 +241,9 @@ Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::str
       .has_other_scheduler = !gang.managed && census_.waiting == 0,
       .is_denied = !denial.empty() && !census_.any_runs(),
       // Growth never reserves nodes, so a gang that holds nothing is queued again.
-      .was_scaled_from_zero = holds_nothing && census_.waiting > 0 &&
-                              needs_a_slot(gang.workload->gang, slots_.facts())};
+      .was_scaled_from_zero =
+          holds_nothing && census_.waiting > 0 && needs_a_slot(gang.workload->gang, slots_.facts()),
+      .is_dead_pod = dead_pod_of(mirror_, *gang.workload) != nullptr};
   const core::NextStep next = core::withdrawal_step(condition);
   if (!next.end) return {};
   if (condition.is_denied) false_starts_ = std::max(false_starts_, kFreeStarts);
@@ -331,6 +332,11 @@ core::GangFacts Supervisor::admitted_facts(const core::WorkloadState& gang,
   facts.repair = repair_terms(slots_, census_, condition, run_.progress, shared_.profile,
                               shared_.runtime.wall_time());
   if (calls_.now() < preempts_from_ || !writer_.denial().empty()) forbid_preemption(facts);
+  // The pods of a job that was just resumed come sooner, so it needs no report.
+  constexpr std::int64_t kTimeForFirstPods = 2 * kSecond;
+  facts.is_empty =
+      !run_.began && !run_.progress.ran && census_.lacks_pods &&
+      calls_.is_past(calls_.now() + gang.since + kTimeForFirstPods - shared_.runtime.wall_time());
   facts.awaits_pods = gang.facts.awaits_pods && run_.began &&
                       std::count(steps.begin(), steps.end(), core::PodStep::kAwaitSlot) == 0;
   return facts;

@@ -18,16 +18,20 @@ bool is_final(core::Reason reason) {
   return reason == kInvalid || reason == kGated || reason == kPreempting || reason == kBackoff;
 }
 
+/// The detail names a gang that changes as the queue moves, and may be in another namespace.
+bool names_other_gang(core::Reason reason) {
+  return reason == core::Reason::kReserved || reason == core::Reason::kQuotaKept;
+}
+
 /// The live engine can know an obstacle that the survey does not, such as a disruption budget.
 bool has_own_detail(const core::WorkloadState& gang, const server::Summary& survey) {
-  return survey.text.find(gang.message) == std::string::npos &&
-         gang.reason != core::Reason::kReserved && gang.reason != core::Reason::kQueueMissing;
+  return survey.text.find(gang.message) == std::string::npos && !names_other_gang(gang.reason) &&
+         gang.reason != core::Reason::kQueueMissing;
 }
 
 std::string message_of(const core::WorkloadState& gang) {
   std::string meaning(core::reason_meaning(gang.reason));
-  // The holder of a reservation changes as the queue moves, and may be in another namespace.
-  if (gang.message.empty() || gang.reason == core::Reason::kReserved) return meaning;
+  if (gang.message.empty() || names_other_gang(gang.reason)) return meaning;
   if (gang.reason == core::Reason::kInvalid) return gang.message;
   if (gang.reason == core::Reason::kPreempting)
     return gang.promise ? "it starts when " +

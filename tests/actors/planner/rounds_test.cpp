@@ -143,7 +143,9 @@ TEST(Reservation, IsNotMadeByAQueueThatReclaimsFromAny) {
   Inventory inventory = builder.build();
   inventory.workloads[test::find(inventory, "j")].status.admission->cluster_queue = "c";
   inventory.cluster_queues[0].preemption.within_cohort = PreemptionPolicy::Whom::kAny;
-  EXPECT_EQ(rounds_text(inventory), "1 y f1, head inadmissible 1");
+  EngineOptions options = kueue_rounds();
+  options.profile.victims = config::Victims::kKueue;
+  EXPECT_EQ(rounds_text(inventory, options), "1 y f1, head inadmissible 1");
 }
 
 TEST(Scan, SkippedHeadGoesOnBehindTheFlavorItLost) {  // though f1 is free again in round 2

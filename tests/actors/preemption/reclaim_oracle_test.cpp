@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reclaims in old, shared clusters, against a brute force over all sets of borrowers.
+// Reclaims and displacements in old, shared clusters, against a brute force over all sets of
+// borrowers.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -12,7 +13,7 @@
 namespace tessera::test {
 namespace {
 
-enum class ReclaimRules : std::uint8_t { kClassical, kNested, kFair, kKai };
+enum class ReclaimRules : std::uint8_t { kClassical, kNested, kFair, kKai, kDisplacement };
 enum class OwnerForm : std::uint8_t { kSlices, kSlicesInBlock, kTree, kTreeInBlock };
 
 /// Two blocks have two racks of four hosts each. Three teams borrow in all of them, and the owner,
@@ -35,10 +36,14 @@ class OldCluster {
       lender -= less;
       all -= less;
     }
+    if (rules == ReclaimRules::kDisplacement) {
+      // The owner borrows, so it must not displace a gang that could then reclaim from it.
+      lent_ = std::exchange(nominal_[0], 0);
+    }
   }
 
   bool is_enough(unsigned gone) const {
-    std::int64_t left = std::reduce(nominal_.begin(), nominal_.end());
+    std::int64_t left = std::reduce(nominal_.begin(), nominal_.end(), lent_);
     for (std::size_t q = 1; q < kQueues; ++q) left -= usage(q, gone);
     if (left < need()) return false;
     std::array<bool, kHosts> is_used{};
@@ -55,6 +60,7 @@ class OldCluster {
   /// Each gang must go while its queue borrows, and its cohort too. No order allows more than that
   /// of the smallest first.
   bool is_legal(unsigned set) const {
+    if (rules_ == ReclaimRules::kDisplacement) return may_be_displaced(set);
     unsigned gone = 0;
     for (std::size_t g = 0; g < gangs_.size(); ++g) {
       if ((set >> g & 1U) == 0) continue;
@@ -68,14 +74,31 @@ class OldCluster {
     return true;
   }
 
-  /// Only gangs that are smaller than the owner's count.
-  bool has_legal_set() const {
-    const auto smaller = std::count_if(gangs_.begin(), gangs_.end(),
-                                       [&](const Borrower& each) { return each.gpus() < need(); });
-    for (unsigned set = 0; set < 1U << static_cast<unsigned>(smaller); ++set) {
-      if (is_legal(set) && is_enough(set)) return true;
+  bool may_be_displaced(unsigned set) const {
+    for (std::size_t g = 0; g < gangs_.size(); ++g) {
+      const Borrower& each = gangs_[g];
+      const bool could_reclaim = usage(each.queue, set) + each.gpus() <= nominal_.at(each.queue);
+      if ((set >> g & 1U) != 0 && (could_reclaim || each.gpus() >= need())) return false;
     }
-    return false;
+    return true;
+  }
+
+  std::int64_t gpus_of(unsigned set) const {
+    std::int64_t sum = 0;
+    for (std::size_t q = 1; q < kQueues; ++q) sum += usage(q, ~set);
+    return sum;
+  }
+
+  /// Returns the fewest GPUs of a legal set. Gangs that are larger than the owner's do not count.
+  std::optional<std::int64_t> best_set() const {
+    const auto count = std::count_if(gangs_.begin(), gangs_.end(),
+                                     [&](const Borrower& each) { return each.gpus() <= need(); });
+    std::optional<std::int64_t> best;
+    for (unsigned set = 0; set < 1U << static_cast<unsigned>(count); ++set) {
+      if (gpus_of(set) < best.value_or(INT64_MAX) && is_legal(set) && is_enough(set))
+        best = gpus_of(set);
+    }
+    return best;
   }
 
   bool has_spare_victim(unsigned set) const {
@@ -92,6 +115,7 @@ class OldCluster {
     options.profile.victims = policy;
     if (rules_ == ReclaimRules::kKai) options.profile.kai_actions = config::kReclaim;
     if (rules_ == ReclaimRules::kFair) options.fair_sharing = {config::FairStrategy{}};
+    if (rules_ == ReclaimRules::kDisplacement) options.profile.protected_gpus = need();
     core::OfflineScheduler engine(inventory(), options);
     engine.run(waiting(engine.inventory()));
     unsigned set = 0;
@@ -198,6 +222,7 @@ class OldCluster {
                  rules_ == ReclaimRules::kNested && q >= 2 ? "inner" : "all")
           .preemption.within_cohort = core::PreemptionPolicy::Whom::kAny;
     }
+    if (lent_ > 0) builder.queue("idle", {"f"}, lent_, "all");
     for (std::size_t g = 0; g < gangs_.size(); ++g) {
       std::string hosts;
       for (const std::size_t host : gangs_[g].hosts) hosts += " h" + std::to_string(host) + ":1";
@@ -211,6 +236,7 @@ class OldCluster {
     core::Workload& owner = builder.workload("owner", gang.pod_sets, "q0");
     owner.gang = gang;
     owner.queue_is_kai = is_kai;
+    owner.status.in_repair = rules_ == ReclaimRules::kDisplacement;
     return builder.build();
   }
 
@@ -219,35 +245,43 @@ class OldCluster {
   std::vector<std::int64_t> groups_;  // These are their pods.
   std::vector<Borrower> gangs_;
   std::array<std::int64_t, kQueues> nominal_{};
+  std::int64_t lent_ = 0;  // An idle queue owns this.
 };
 
 struct ReclaimCase {
   const char* name;
   ReclaimRules rules;
+  unsigned most_missed_percent = 4;
 };
 class ReclaimOracle : public testing::TestWithParam<ReclaimCase> {};
 
 TEST_P(ReclaimOracle, EachSetIsLegalAndFewAreMissed) {
-  constexpr unsigned kMostMissedPercent = 4;
+  constexpr unsigned kMostExcessPercent = 15;
+  std::int64_t evicted = 0, needed = 0;
   unsigned found = 0, found_in_order = 0, missed = 0;
   for (std::uint64_t seed = 0; seed < soaked<std::uint64_t>(1500, 200); ++seed) {
     Dice dice(seed);
     const OldCluster cluster(dice, GetParam().rules);
     if (cluster.is_enough(0)) continue;
     const unsigned victims = cluster.victims(config::Victims::kLeastAtRisk);
+    const std::optional<std::int64_t> best = cluster.best_set();
     if (victims == 0) {
-      missed += cluster.has_legal_set() ? 1U : 0U;
+      missed += best ? 1U : 0U;
       continue;
     }
     ASSERT_TRUE(cluster.is_legal(victims)) << "seed " << seed;
     ASSERT_TRUE(cluster.is_enough(victims)) << "seed " << seed;
     ASSERT_FALSE(cluster.has_spare_victim(victims)) << "seed " << seed;
     ++found;
+    evicted += best ? cluster.gpus_of(victims) : 0;
+    needed += best.value_or(0);
     found_in_order += cluster.victims(config::Victims::kKueue) != 0 ? 1U : 0U;
   }
   std::cout << "of " << found + missed << " clusters with a legal set, the search misses " << missed
-            << ", and Kueue's order " << found + missed - found_in_order << "\n";
-  EXPECT_LE(100 * missed, kMostMissedPercent * (found + missed) + 200);
+            << ", and Kueue's order " << found + missed - found_in_order << "; it evicts "
+            << evicted << " GPUs for " << needed << "\n";
+  EXPECT_LE(100 * evicted, (100 + kMostExcessPercent) * needed);
+  EXPECT_LE(100 * missed, GetParam().most_missed_percent * (found + missed) + 200);
   EXPECT_GT(found, found_in_order + found_in_order / 4);
 }
 
@@ -255,7 +289,9 @@ INSTANTIATE_TEST_SUITE_P(Rules, ReclaimOracle,
                          testing::Values(ReclaimCase{"Classical", ReclaimRules::kClassical},
                                          ReclaimCase{"NestedCohorts", ReclaimRules::kNested},
                                          ReclaimCase{"FairSharing", ReclaimRules::kFair},
-                                         ReclaimCase{"Kai", ReclaimRules::kKai}),
+                                         ReclaimCase{"Kai", ReclaimRules::kKai},
+                                         ReclaimCase{"Displacement", ReclaimRules::kDisplacement,
+                                                     8}),
                          [](const auto& each) { return each.param.name; });
 
 }  // namespace

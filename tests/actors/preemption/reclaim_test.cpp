@@ -105,10 +105,17 @@ TEST_F(Reclaim, ALowerPriorityGoesBeforeLessWork) {
   EXPECT_EQ(evicted_by({asks("train", rack())}), "b0 b1 b2 b3");
 }
 
-TEST_F(Reclaim, AGangAsLargeAsThePreemptorIsNoVictimOfTheSearchByRacks) {
+TEST_F(Reclaim, AGangAsLargeAsThePreemptorMayBeAVictimOfTheSearchByRacks) {
   set_quotas(16, 32);
   runs("wide", "a0:1 b0:1 c0:1 c1:1");
   fill({"a1", "b1", "a2", "b2", "c2", "a3", "b3", "c3"});
+  EXPECT_EQ(evicted_by({asks("train", rack())}), "c2 c3 wide");
+}
+
+TEST_F(Reclaim, ALargerGangIsNoVictimOfTheSearchByRacks) {
+  set_quotas(16, 32);
+  runs("wide", "a0:1 b0:1 b1:1 c0:1 c1:1");
+  fill({"a1", "a2", "b2", "c2", "a3", "b3", "c3"});
   EXPECT_EQ(evicted_by({asks("train", rack())}), "");
   EXPECT_EQ(detail_, "the borrowers that it may evict would not free enough whole racks");
 }

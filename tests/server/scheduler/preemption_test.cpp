@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "server/scheduler/replay.h"
+#include "server/views/queue_usage.h"
 #include "tests/server/scheduler/served.h"
 #include "tests/support/soak.h"
 
@@ -65,6 +66,21 @@ struct Preempting : testing::TestWithParam<bool>, Contested {
   }
   void TearDown() override { expect_replay(); }
 };
+
+TEST(QueueUsage, KnowsTheLongestWaitWithinTheUnusedQuota) {
+  Contested served(false);
+  const auto waits_since = [&] {
+    return server::queue_usage(served.catalogue->state(true), {})["q"].waits_within_quota_since;
+  };
+  served.add("first", 3, 0);
+  served.add("second", 3, 0);
+  served.add("above-quota", 3, 0);
+  EXPECT_EQ(waits_since(), std::nullopt);
+  served.add("lacks-a-rack", 2, 0);
+  const std::int64_t since = served.now;
+  served.add("later", 2, 0);
+  EXPECT_EQ(waits_since(), since);
+}
 
 TEST(LoadTest, APreemptedTestGangHoldsItsNodesForItsGracePeriodAcrossRestarts) {
   Contested served(false);

@@ -17,7 +17,8 @@ constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
     kDoesNotFit{"waiting gang at rest", "it does not fit"},
     kBehindHolder{"waiting gang at rest", "it fits only on hosts that may be reserved", 6},
     kCannotPreempt{"waiting gang above lower priorities", "their room and quota are not enough"},
-    kCannotReclaim{"waiting gang within its quota", "no smaller borrowers would make room"},
+    kCannotReclaim{"waiting gang within its quota",
+                   "no borrowers of at most its size would make room"},
     kReclaimMissed{"waiting gang within its quota",
                    "the greedy search by racks has missed a set, and the Gang says so", 3};
 
@@ -343,10 +344,10 @@ bool Checker::is_plain_victim(const Json& gang) {
          server_.get("poddisruptionbudgets", owner_of(gang)).is_null();
 }
 
-/// Returns the plain victims of the other queues in the cohort that have fewer GPUs. The smallest
+/// Returns the plain victims of the other queues in the cohort that have no more GPUs. The smallest
 /// come first.
 std::vector<Checker::Borrower> Checker::borrowers(const std::string& queue,
-                                                  std::int64_t below_gpus) {
+                                                  std::int64_t most_gpus) {
   std::vector<Borrower> all;
   for (const auto& [key, gang] : server_.all("gangs")) {
     const std::string& name = owner_of(gang);
@@ -360,7 +361,7 @@ std::vector<Checker::Borrower> Checker::borrowers(const std::string& queue,
       own.gpus += gpus_of(pod);
       own.by_node[node_of(pod)] += gpus_of(pod);
     }
-    if (own.gpus < below_gpus) all.push_back(std::move(own));
+    if (own.gpus <= most_gpus) all.push_back(std::move(own));
   }
   std::stable_sort(all.begin(), all.end(),
                    [](const Borrower& a, const Borrower& b) { return a.gpus < b.gpus; });

@@ -92,7 +92,7 @@ class Checker {
   std::int64_t free_quota(const std::string& queue, Usage& used);
   std::int64_t gpus_per_pod(const Json& owner);
   bool fits(const Json& owner, Usage& used);
-  std::vector<Borrower> borrowers(const std::string& queue, std::int64_t below_gpus);
+  std::vector<Borrower> borrowers(const std::string& queue, std::int64_t most_gpus);
   bool could_reclaim(const Json& owner, Usage used, std::span<const Borrower> borrowers);
   bool is_plain_victim(const Json& gang);
   void check_preemption(const Json& owner, const Json& gang, Holders holders, Usage used);

@@ -38,5 +38,7 @@ Outcome run_locality_history(std::uint64_t seed, std::int64_t wait = 60);
 /// Plays a history in which the replicas of a service need a rack each. Without `has_rule`, the
 /// product is not told so.
 Outcome run_spread_history(std::uint64_t seed, bool has_rule = true);
+/// A team runs a large Job that fills its quota, and small ones beside it.
+Outcome run_team_history(std::uint64_t seed);
 
 }  // namespace tessera::simulation

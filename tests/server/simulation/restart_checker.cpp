@@ -217,18 +217,16 @@ std::optional<std::int64_t> RestartChecker::time_to_return(const Json& job, cons
     std::int64_t nodes = 0;
     std::set<std::string> victims;
   };
-  std::map<std::pair<std::string, Right>, Rack> racks;
+  std::map<std::string, Rack> racks;
   for (const auto& [name, node] : server_.all("nodes")) {
     const bool is_sound = is_healthy(node) && past_.may_use(pod, node) &&
                           !workloads_.nodes().is_dead(name) && past_.node(name).guarded == kNever &&
                           !workloads_.nodes().was_unbindable(name);
-    for (const Right right : {Right::kPolicy, Right::kDisplacement}) {
-      auto victims = is_sound ? victims_on(name, job, right) : std::nullopt;
-      if (!victims) continue;
-      Rack& rack = racks[{rack_of(node), right}];
-      ++rack.nodes;
-      rack.victims.merge(*victims);
-    }
+    auto victims = is_sound ? victims_on(name, job) : std::nullopt;
+    if (!victims) continue;
+    Rack& rack = racks[rack_of(node)];
+    ++rack.nodes;
+    rack.victims.merge(*victims);
   }
   std::optional<std::int64_t> time;
   for (const auto& [name, rack] : racks) {
@@ -257,13 +255,13 @@ std::optional<std::int64_t> RestartChecker::time_to_return(const Json& job, cons
 
 /// Returns the Gangs that must leave the node, or nothing if the Job cannot have it.
 std::optional<std::set<std::string>> RestartChecker::victims_on(const std::string& node,
-                                                                const Json& job, Right right) {
+                                                                const Json& job) {
   std::set<std::string> victims, apps;
   for (const auto& [name, gang] : server_.all("gangs")) {
     if (owner_of(gang) == name_of(job)) continue;
     if (has_node(promise_of(gang), node)) return std::nullopt;
     if (!has_node(admission_of(gang), node)) continue;
-    if (!may_evict(job, gang, right)) return std::nullopt;
+    if (!may_evict(job, gang)) return std::nullopt;
     victims.insert(name);
     apps.insert(app_of_gang(gang));
   }
@@ -274,7 +272,7 @@ std::optional<std::set<std::string>> RestartChecker::victims_on(const std::strin
   return victims;
 }
 
-bool RestartChecker::may_evict(const Json& job, const Json& gang, Right right) {
+bool RestartChecker::may_evict(const Json& job, const Json& gang) {
   const bool is_protected = !server_.get("poddisruptionbudgets", app_of_gang(gang)).is_null() ||
                             server_.get("jobs", owner_of(gang)).is_null();
   if (is_protected) return false;
@@ -283,18 +281,7 @@ bool RestartChecker::may_evict(const Json& job, const Json& gang, Right right) {
                          victim.most_gpus < past_.protected_gpus() &&
                          priority_of(gang) <= *own.priorities.begin();
   const std::string& queue = text(admission_of(gang), {"clusterQueue"});
-  if (right == Right::kDisplacement) {
-    // An admitted gang does not evict its own queue's gangs in order to stop borrowing.
-    const auto& gangs = server_.all("gangs");
-    const bool is_admitted_borrower =
-        !past_.has_own_quota(queue_of(job), 0, past_.charged_gpus()) &&
-        std::any_of(gangs.begin(), gangs.end(), [&](const auto& each) {
-          return owner_of(each.second) == name_of(job) && is_admitted(each.second);
-        });
-    const bool could_reclaim = is_admitted_borrower && queue != queue_of(job) &&
-                               past_.may_reclaim(queue, queue_of(job), kNever);
-    return displaces && !could_reclaim && !server_.get("clusterqueues", queue).is_null();
-  }
+  if (displaces && !server_.get("clusterqueues", queue).is_null()) return true;
   if (queue == queue_of(job))
     return priority_of(gang) < *past_.workload(name_of(job)).priorities.begin();
   const Json& other = server_.get("clusterqueues", queue);

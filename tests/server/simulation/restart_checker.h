@@ -13,8 +13,6 @@ class RestartChecker {
   RestartChecker(Network& network, Workloads& workloads, ClusterPast& past);
 
  private:
-  /// All victims of one preemption are evicted by the same right.
-  enum class Right : std::uint8_t { kPolicy, kDisplacement };
   /// What is known of a Job whose pods have all run at the same time.
   struct Run {
     std::int64_t stopped = kStill;        // Its last pod stopped running at this time.
@@ -40,9 +38,8 @@ class RestartChecker {
   void check_return(const Json& job, const Json& gang, Run& run);
   /// Returns the time within which the Job can have a rack, or nothing if that is not certain.
   std::optional<std::int64_t> time_to_return(const Json& job, const Run& run);
-  std::optional<std::set<std::string>> victims_on(const std::string& node, const Json& job,
-                                                  Right right);
-  bool may_evict(const Json& job, const Json& gang, Right right);
+  std::optional<std::set<std::string>> victims_on(const std::string& node, const Json& job);
+  bool may_evict(const Json& job, const Json& gang);
 
   Network& network_;
   EventLoop& loop_ = network_.loop;

@@ -280,6 +280,17 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
   follow_up(stop, named.empty() ? Statement() : stated);
 }
 
+/// Returns true if the gang's queue is within its quota without the victims that it has there.
+bool StopChecker::stops_borrowing(const std::string& gang, const Statement& stated) {
+  const std::string& queue = *past_.workload(gang).queues.begin();
+  std::int64_t gpus = past_.charged_gpus()[queue];
+  for (const std::string& key : awaited_[gang].since(stated.horizon)) {
+    const WorkloadPast& victim = past_.workload(workload_of(key));
+    if (victim.queues.contains(queue)) gpus -= victim.most_gpus;
+  }
+  return gpus <= nominal_gpus(server_.get("clusterqueues", queue));
+}
+
 void StopChecker::check_displacement(const std::string& victim, const Statement& stated) {
   // HandoverChecker tests whether a gang is a successor.
   const bool is_successor = stated.message.find("was submitted again") != std::string::npos;
@@ -292,9 +303,11 @@ void StopChecker::check_displacement(const std::string& victim, const Statement&
         3, victim + " is stopped, although " + gang + " may not displace it: " + stated.message);
   const std::set<std::string>&own = past_.workload(gang).queues,
         &other = past_.workload(victim).queues;
-  const bool could_be_reclaimed = own.size() == 1 && other.size() == 1 && own != other &&
-                                  past_.may_reclaim(*other.begin(), *own.begin(), kNever) &&
-                                  past_.has_borrowed_throughout(*own.begin(), stated.horizon);
+  const bool could_be_reclaimed =
+      own.size() == 1 && other.size() == 1 && own != other &&
+      past_.may_reclaim(*other.begin(), *own.begin(), kNever) &&
+      !past_.may_reclaim(*own.begin(), *other.begin(), stated.horizon) &&
+      past_.has_borrowed_throughout(*own.begin(), stated.horizon) && !stops_borrowing(gang, stated);
   if (could_be_reclaimed)
     return network_.report(3, victim + " is displaced by " + gang + ", from which it can reclaim");
   if (!is_successor) network_.pass(kMayDisplace);

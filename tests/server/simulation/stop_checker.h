@@ -54,6 +54,7 @@ class StopChecker {
   std::int64_t term();
   Preemption preemption_of(const std::string& victim);
   void check_preemption(const std::string& victim, const Statement& stated);
+  bool stops_borrowing(const std::string& gang, const Statement& stated);
   void check_displacement(const std::string& victim, const Statement& stated);
   void follow_up(const Preemption& stop, const Statement& stated);
   bool may_borrow_unwritten(const std::string& victim);

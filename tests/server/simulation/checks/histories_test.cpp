@@ -72,6 +72,10 @@ TEST(Histories, OfAnOldCohortKeepTheGuarantees) {
   play_histories([](std::uint64_t seed) { return run_reclaim_history(seed); });
 }
 
+TEST(Histories, OfTeamsWithLargeAndSmallJobsKeepTheGuarantees) {
+  play_histories(run_team_history, 2);
+}
+
 TEST(Histories, OfFailingTraysKeepTheGuarantees) { play_histories(run_tray_history); }
 
 TEST(Histories, OfResubmittedJobsKeepTheGuarantees) {
@@ -140,7 +144,7 @@ TEST(Histories, ReachTheHardCases) {
 
 TEST(Histories, ReachDisplacementsAndDeadlinesOftenIfTheyLastLong) {
   std::map<std::string_view, std::int64_t> times;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     for (const auto& [verdict, count] : run_long_history(seed).verdicts)
       times[verdict.reason] += count;
   }

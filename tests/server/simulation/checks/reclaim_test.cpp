@@ -82,7 +82,7 @@ TEST_F(Reclaims, TheGangSaysThatRacksAreLackingWhicheverFlavorComesFirst) {
     start_job({.name = name, .pods = 2, .queue = "b"});
   workloads.finish_job("two");
   start_job({.name = "wide", .pods = 4, .queue = "b", .slice = 2});
-  start_job({"owner", 4});
+  start_job({"owner", 3});
   EXPECT_THAT(says("owner"), testing::EndsWith("would not free enough whole racks"));
 }
 

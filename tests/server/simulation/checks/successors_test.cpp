@@ -133,5 +133,64 @@ TEST_F(Successors, IgnoreADamagedAnnotationOfTheLease) {
   EXPECT_THAT(says("train"), StartsWith("Waiting"));
 }
 
+TEST_F(Successors, DisplaceNoOlderGangWithOtherSelectors) {
+  add_rack("s", 4);
+  add_job({"elsewhere", 2, Way::kGate, "b"});
+  add_job({"train", 3});
+  serve(options);
+  run(20);
+  const std::set<std::string> pods = running("elsewhere");
+  Json moved = job_manifest({"train", 3});
+  moved["spec"]["template"]["spec"]["nodeSelector"][kRackLabel] =
+      rack_of(server.get("nodes", node(*pods.begin())));
+  delete_job();
+  server.put("jobs", moved);
+  run(100);
+  EXPECT_THAT(running("elsewhere"), AllOf(SizeIs(2), pods));
+  fail_over(options);
+  run(100);
+  EXPECT_EQ(running("elsewhere"), pods);
+  EXPECT_THAT(says("train"), HasSubstr("Its pods have changed"));
+}
+
+TEST_F(Successors, DisplaceNoHigherPriorityThanTheirPredecessor) {
+  add_job({"train", 3});
+  serve(options);
+  run(20);
+  delete_job();
+  add_job({"urgent", 2, Way::kGate, "b", kGpusPerNode, "high"});
+  run(10);
+  EXPECT_EQ(pods_of({"train", 3, Way::kGate, "a", kGpusPerNode, "high"}), 0U);
+  fail_over(options);
+  run(40);
+  EXPECT_THAT(events("urgent"), Not(HasSubstr("Preempted")));
+}
+
+TEST_F(Successors, WaitForThePodsOfTheirPredecessor) {
+  add_rack("s", 4);
+  add_queue("a", 32, true);  // It could also reclaim.
+  add_queue("b", 0, true);
+  train();
+  add_job({"small4", 1, Way::kGate, "b"});
+  run(10);
+  for (const std::string& each : running("train")) controllers.delay_next_step(each, 20 * kSecond);
+  server.erase("jobs", "train");
+  run(2);
+  EXPECT_EQ(pods_of({"train", 3}), 3U);
+  EXPECT_THAT(network.log, Not(HasSubstr("evicted for")));
+}
+
+TEST_F(Successors, TakeAHandoverOfVersion010WithoutLimits) {
+  train();
+  delete_job();
+  replicas.back().terminate();
+  const std::string stored =
+      R"({"handovers":[{"ended":1800000026003586128,"gpus":12,"origin":"job/train",)"
+      R"("run":"ml/8514895179571211113"}]})";
+  server.patch("leases", "tessera", {{"metadata", {{"annotations", {{kAnnotation, stored}}}}}});
+  serve(options);
+  EXPECT_EQ(pods_of({"train", 3}), 3U);
+}
+
 }  // namespace
 }  // namespace tessera::simulation
