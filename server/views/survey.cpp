@@ -82,6 +82,11 @@ bool affects_others(const core::WorkloadState& gang) {
   return gang.starts_at != INT64_MIN || gang.reason == core::Reason::kPreempting;
 }
 
+/// Such a gang has victims, and may keep the quota for them from the later gangs of its queue.
+bool may_keep_quota(const core::WorkloadState& gang) {
+  return gang.reason == core::Reason::kPatience || gang.reason == core::Reason::kQuotaKept;
+}
+
 bool names_other_workloads(const core::Decision& decision) {
   return decision.preemption || decision.reason == core::Reason::kReserved ||
          decision.reason == core::Reason::kQuotaKept ||
@@ -153,9 +158,8 @@ struct Survey::Planned {
     for (const std::size_t position : asked)
       asked_queues.insert(waiting.at(position)->cluster_queue);
     for (const auto& [position, gang] : waiting) {
-      const bool may_keep_quota =
-          gang->reason == core::Reason::kPatience && asked_queues.contains(gang->cluster_queue);
-      if (asked.contains(position) || affects_others(*gang) || may_keep_quota)
+      const bool keeps_quota = may_keep_quota(*gang) && asked_queues.contains(gang->cluster_queue);
+      if (asked.contains(position) || affects_others(*gang) || keeps_quota)
         searching.insert(likeness(*gang));
     }
     const bool needs_all = engine.profile().rounds == config::Rounds::kKueue;
@@ -181,7 +185,7 @@ struct Survey::Planned {
   void plan_one(std::size_t asked) {
     if (has_answers({asked})) return;
     const auto may_keep_its_quota = [&](const auto& each) {
-      return each.second->reason == core::Reason::kPatience &&
+      return may_keep_quota(*each.second) &&
              each.second->cluster_queue == waiting.at(asked)->cluster_queue;
     };
     if (!engine.stands_alone(asked) || may_reserve() ||
