@@ -62,7 +62,8 @@ void KeptQuota::note(const WindowItem& gang, const QuotaUse& own) {
 
 std::vector<std::size_t> KeptQuota::unknown_rivals(const PlanContext& context,
                                                    const PlanQueue& queue, std::size_t at) const {
-  const bool has_patient_owners = context.options->profile.max_patience > 0 && !queue.is_kai &&
+  const bool has_patient_owners = context.options->profile.max_patience > 0 &&
+                                  queue.strategy != QueueStrategy::kStrictFifo && !queue.is_kai &&
                                   queue.quota &&
                                   queue.preemption.within_cohort != PreemptionPolicy::Whom::kNever;
   const std::int64_t unused = has_patient_owners ? unused_gpus(context, queue) : 0;
@@ -90,6 +91,8 @@ void KeptQuota::note_start(const WindowItem& gang) {
 const Workload* KeptQuota::owner_of(const PlanContext& context, const PlanQueue& queue,
                                     const WindowItem& gang,
                                     const std::vector<PodSetDecision>& pod_sets) const {
+  // There, an owner behind this gang would never get its turn, and one before it blocks it anyway.
+  if (queue.strategy == QueueStrategy::kStrictFifo) return nullptr;
   std::vector<const Owners*> earlier;
   for (const auto& [shape, each] : by_shape_) {
     if (shape != gang.shape && !gang.in_repair && came_first(*each.first, gang))

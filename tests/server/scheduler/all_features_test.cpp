@@ -514,6 +514,13 @@ TEST(AllFeatures, HoldWhenAHolderWaitsBehindAGangThatGrows) {
   EXPECT_GT(StoryCheck(story, story.simulate()).preemptions, 0);
 }
 
+TEST(AllFeatures, HoldWhenAPatientOwnerIsBehindTheHeadOfAStrictQueue) {
+  Story story = random_story(1813);
+  share_by_use(story);
+  EXPECT_NE(story.policy.find("StrictFIFO"), std::string::npos);
+  const StoryCheck all_jobs_end(story, story.simulate());
+}
+
 TEST(AllFeatures, HoldTogetherWhenPodsEndAtOnce) {
   check_random_stories(100, [](Story& story) {
     for (StoryJob& job : story.jobs) job.grace = 0;
