@@ -74,7 +74,9 @@ std::optional<Preemption> RoomSearch::find_victims(const WindowItem& item, const
             .preempt(workload, queue, context_.worlds->current());
   };
   preemptor_.share_searches(reserved());
-  off_reserved_hosts(item, search);
+  backfill_ == nullptr
+      ? search()
+      : backfill_->without_reserved(backfill_->borrower(item.order(), INT64_MAX), search);
   if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
       !preemptor_.guarantees().fault(workload, queue, found->pod_sets).empty())
     return std::nullopt;
@@ -82,9 +84,11 @@ std::optional<Preemption> RoomSearch::find_victims(const WindowItem& item, const
 }
 
 std::optional<Preemption> RoomSearch::victims_by_any_right(const Applicant& gang,
-                                                           const PlanQueue& queue) {
+                                                           const PlanQueue& queue,
+                                                           std::set<GangId> only_among) {
   const WindowItem& item = gang.item;
   preemptor_.search_for(item.gang);
+  preemptor_.search_only_among(std::move(only_among));
   const auto search = [&]() -> std::optional<Preemption> {
     for (const Confinement& limits : gang.allowed.choices()) {
       if (auto found = find_victims(item, *AsPlanned(gang.workload, limits), queue)) return found;
@@ -97,22 +101,11 @@ std::optional<Preemption> RoomSearch::victims_by_any_right(const Applicant& gang
   return found;
 }
 
-/// Those gangs have nothing to lose, so the gang's last search no longer gives the cost.
-bool RoomSearch::fits_without_new_admissions(const Applicant& gang, const PlanQueue& queue) {
-  if (queue.is_kai || !queue.quota) return true;
-  const std::set<GangId> admitted = new_admissions_in_its_way(context_, gang.workload, queue);
-  if (admitted.empty()) return false;
-  bool fits = false;
-  off_reserved_hosts(gang.item, [&] {
-    const Preemptor::Gone gone(preemptor_, gang.workload, admitted);
-    fits = place_now(gang, queue).placed;
-  });
-  return fits;
-}
-
-void RoomSearch::off_reserved_hosts(const WindowItem& item, const std::function<void()>& search) {
-  if (backfill_ == nullptr) return search();
-  backfill_->without_reserved(backfill_->borrower(item.order(), INT64_MAX), search);
+std::optional<Preemption> RoomSearch::victims_among_new_admissions(const Applicant& gang,
+                                                                   const PlanQueue& queue) {
+  if (queue.is_kai || !queue.quota) return victims_by_any_right(gang, queue);
+  std::set<GangId> admitted = new_admissions_in_its_way(context_, gang.workload, queue);
+  return admitted.empty() ? std::nullopt : victims_by_any_right(gang, queue, std::move(admitted));
 }
 
 }  // namespace tessera::core

@@ -34,13 +34,15 @@ class RoomSearch {
   Attempt place(const Applicant& gang, const PlanQueue& queue,
                 std::optional<YieldedNodes>& yielded);
   std::optional<PlanQueue> nodes_for_repair(const Applicant& gang, const PlanQueue& queue);
-  std::optional<Preemption> victims_by_any_right(const Applicant& gang, const PlanQueue& queue);
-  bool fits_without_new_admissions(const Applicant& gang, const PlanQueue& queue);
+  std::optional<Preemption> victims_by_any_right(const Applicant& gang, const PlanQueue& queue,
+                                                 std::set<GangId> only_among = {});
+  /// Searches only among the gangs that were admitted just now, which costs far less.
+  std::optional<Preemption> victims_among_new_admissions(const Applicant& gang,
+                                                         const PlanQueue& queue);
 
  private:
   std::optional<Preemption> find_victims(const WindowItem& item, const Workload& workload,
                                          const PlanQueue& queue);
-  void off_reserved_hosts(const WindowItem& item, const std::function<void()>& search);
 
   const PlanContext& context_;
   Backfill* backfill_;

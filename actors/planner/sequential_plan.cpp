@@ -11,6 +11,7 @@
 #include "actors/planner/evaluation/sibling_placing.h"
 #include "actors/planner/plan_heads.h"
 #include "actors/planner/policies/backfill.h"
+#include "actors/planner/policies/evictable.h"
 #include "actors/planner/policies/growth.h"
 #include "actors/planner/policies/kept_quota.h"
 #include "actors/planner/policies/patience.h"
@@ -287,7 +288,7 @@ class SequentialPlan {
   struct Postponement {
     std::shared_ptr<const Patience> patience;
     std::optional<FlavorRejection> scattering;
-    bool is_held_back = false;  // It has been refused for the quota of a patient gang.
+    const Workload* owner = nullptr;  // The quota is kept for this gang.
   };
 
   bool evaluate(std::size_t window, std::size_t at) {
@@ -320,8 +321,7 @@ class SequentialPlan {
     Postponement later;
     if (!attempt.placed && !lacks_room_or_quota(attempt)) later.scattering = attempt.rejections[0];
     if (preempts) told.preemption = preempt(gang, queue, lacking_part(attempt), later);
-    if (later.is_held_back) return false;
-    if (preempts && !told.preemption && !later.patience && !later.scattering)
+    if (preempts && !told.preemption && !later.patience && !later.scattering && !later.owner)
       told.detail = preemptor_.obstacle(*planned, queue);
     // The obstacle may be a gang of this plan, which the next one can withdraw.
     if (preempts && !told.detail.empty() && builder_.can_withdraw()) ends_ = true;
@@ -367,6 +367,11 @@ class SequentialPlan {
   static void note(const Postponement& later, bool may_evict, Hope& hope, RefusedWorkload& told) {
     hope.patience = later.patience;
     if (later.patience) told.reason = Reason::kPatience;
+    if (later.owner != nullptr) {
+      hope.is_kept_out = true;
+      told.reason = Reason::kQuotaKept;
+      told.detail = later.owner->origin.display();
+    }
     if (!later.scattering) return;
     hope.placements = hope.placements || may_evict;
     told.reason = Reason::kLocality;
@@ -403,11 +408,19 @@ class SequentialPlan {
     return true;
   }
 
+  KeptQuota::Use use_of(const Applicant& gang, const PodSetDecisions& pod_sets) {
+    return [&] {
+      return quota_use_of(pod_sets, books().ledger(), standing_[gang.window].queue->quota.value());
+    };
+  }
+  const Workload* owner_of(const Applicant& gang, const KeptQuota::Use& use) const {
+    const Standing& standing = standing_[gang.window];
+    return standing.kept_quota.owner_of(*context_, *standing.queue, gang.item, use);
+  }
+
   /// Refuses the gang if it does.
   bool takes_kept_quota(const Applicant& gang, const PodSetDecisions& pod_sets) {
-    const Standing& standing = standing_[gang.window];
-    const Workload* owner =
-        standing.kept_quota.owner_of(*context_, *standing.queue, gang.item, pod_sets);
+    const Workload* owner = owner_of(gang, use_of(gang, pod_sets));
     if (owner == nullptr) return false;
     hold_back(gang, Reason::kQuotaKept, owner->origin.display(), 0);
     return true;
@@ -443,20 +456,24 @@ class SequentialPlan {
   /// A gang is not evicted by the plan that admits it, so that plan ends first.
   std::shared_ptr<const Preemption> preempt(const Applicant& gang, const PlanQueue& queue,
                                             double lacking, Postponement& later) {
+    later.owner = owner_of(gang, [&] { return certain_use(*context_, gang.workload, queue); });
+    if (later.owner != nullptr) return nullptr;
     later.patience = lasting_patience(*context_, gang.item, lacking);
     const NewAdmissions* earlier = context_->new_admissions;
     const bool has_admissions = builder_.placed() > 0 || (earlier != nullptr && !earlier->empty());
-    if (later.patience && has_admissions && search_.fits_without_new_admissions(gang, queue))
-      later.patience = nullptr;
-    if (later.patience) return nullptr;
-    std::optional<Preemption> found = search_.victims_by_any_right(gang, queue);
+    if (later.patience && !has_admissions) return nullptr;
+    // New admissions have nothing to lose, so with them the last search no longer gives the cost.
+    std::optional<Preemption> found = later.patience
+                                          ? search_.victims_among_new_admissions(gang, queue)
+                                          : search_.victims_by_any_right(gang, queue);
+    if (found) later.patience = nullptr;
     if (found && gang.item.insists) {
       later.scattering = scattering(
           {gang.workload.gang, found->pod_sets, context_->definitions->flavors, books().cluster()});
     }
     if (!found || later.scattering) return nullptr;
-    later.is_held_back = takes_kept_quota(gang, found->pod_sets);
-    if (later.is_held_back) return nullptr;
+    later.owner = owner_of(gang, use_of(gang, found->pod_sets));
+    if (later.owner != nullptr) return nullptr;
     ends_ = only_refuses_ || builder_.must_end_before(queue, found->victims);
     later.patience = open_patience(*context_, gang.item, *found, lacking, queue.quota);
     return ends_ || later.patience

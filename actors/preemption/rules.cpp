@@ -176,7 +176,24 @@ void Rules::sort_candidates(std::size_t first) {
     for (Candidate& each : rest)
       each.time_at_risk = each.holder->admitted.time_at_risk(contest_.now);
   }
-  if (!std::ranges::is_sorted(rest, goes_before)) std::ranges::stable_sort(rest, goes_before);
+  if (std::ranges::is_sorted(rest, goes_before)) return;
+  // These keys decide most comparisons without a look at the holder, which is seldom in the cache.
+  struct SortKey {
+    decltype(Candidate().rank()) rank;
+    std::int64_t time_at_risk = 0, since = 0;
+    const Candidate* candidate = nullptr;
+  };
+  const std::vector<Candidate> unsorted(std::from_range, rest);
+  std::vector<SortKey> keys;
+  keys.reserve(unsorted.size());
+  for (const Candidate& each : unsorted)
+    keys.push_back({each.rank(), each.time_at_risk, each.holder->since, &each});
+  std::ranges::stable_sort(keys, [](const SortKey& a, const SortKey& b) {
+    const auto order =
+        std::tie(a.rank, a.time_at_risk, b.since) <=> std::tie(b.rank, b.time_at_risk, a.since);
+    return std::is_eq(order) ? *a.candidate->holder < *b.candidate->holder : std::is_lt(order);
+  });
+  std::ranges::transform(keys, rest.begin(), [](const SortKey& each) { return *each.candidate; });
 }
 
 bool Rules::borrows_contested(QuotaNode node) const {

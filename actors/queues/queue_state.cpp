@@ -85,6 +85,7 @@ Window QueueState::step(const QueueStep& step) {
     if (step.is_reordered) release_held_back();
   }
   const std::int64_t patient_until = end_patience(step.now);
+  if (std::exchange(has_lost_owner_, false)) wake_kept_out();
   if (refused_head_ != kNoGang) review_head(step, ends_back_off || !step.submitted.empty());
   Window next = window(step.most);
   next.next_deadline = std::min(next.next_deadline, patient_until);
@@ -174,7 +175,7 @@ void QueueState::remove(GangId gang) {
   unfinished_.erase(gang);
   blocked_.erase(gang);
   shape.patient_until = INT64_MIN;
-  if (owners_.contains(shape.id)) release_held_back();
+  has_lost_owner_ = has_lost_owner_ || owners_.contains(shape.id);
   if (--shape.rows == 0) {
     owners_.erase(shape.id);
     closed_.erase(&shape);
@@ -220,7 +221,7 @@ void QueueState::set_patience(Shape& shape, std::shared_ptr<const Patience> pati
   if (patience && !patience->own_quota.empty()) {
     owners_[shape.id] = &shape;
   } else if (owners_.erase(shape.id) > 0) {
-    release_held_back();
+    has_lost_owner_ = true;
   }
   shape.hope.patience = std::move(patience);
 }
@@ -361,6 +362,14 @@ void QueueState::wake_hoping_for_placements() {
   const std::vector<Shape*> closed(closed_.begin(), closed_.end());
   for (Shape* shape : closed) {
     if (shape->hope.placements) open(*shape);
+  }
+}
+
+/// Some of the quota that was kept for patient gangs may be free for others now.
+void QueueState::wake_kept_out() {
+  release_held_back();
+  for (Shape* shape : std::vector(std::from_range, closed_)) {
+    if (shape->hope.is_kept_out) open(*shape);
   }
 }
 

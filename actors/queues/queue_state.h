@@ -113,6 +113,7 @@ class QueueState {
   void count_request(const Row& row, std::int64_t sign);
   void wake(const Wake& wake);
   void wake_hoping_for_placements();
+  void wake_kept_out();
   /// Offers each gang whose patience has ended. Returns the next such end.
   std::int64_t end_patience(std::int64_t now);
   void end_back_offs(std::int64_t now);
@@ -150,7 +151,7 @@ class QueueState {
   std::set<GangId> blocked_;
   std::uint64_t generation_ = 0;  // releases so far in the queue's cohort tree
   std::uint64_t held_back_ = 1;
-  bool moved_ = false, holds_back_ = false;
+  bool moved_ = false, holds_back_ = false, has_lost_owner_ = false;
   GangId sticky_ = kNoGang;
   GangId refused_head_ = kNoGang;                         // It is set only if head_follows_use().
   std::unordered_map<std::uint32_t, std::size_t> lanes_;  // It counts their rows.

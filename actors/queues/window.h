@@ -82,7 +82,8 @@ struct Hope {
   bool is_provisional = false;
   /// It was refused for quota, so free quota changes its reason even if it still cannot start.
   bool lacked_quota = false;
-  bool displaces = false;  // It may evict more gangs than the policy of its queue allows.
+  bool displaces = false;    // It may evict more gangs than the policy of its queue allows.
+  bool is_kept_out = false;  // It searched for no victims, because a patient gang keeps the quota.
   /// This is a hash of the anti-affinities of others that select the gang, or 0. A shape leaves out
   /// labels, so the refusal holds only for gangs that the same terms select.
   std::uint64_t repelled_by = 0;

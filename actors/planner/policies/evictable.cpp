@@ -139,6 +139,19 @@ bool may_evict_from_cohort(const PlanContext& context, const Workload& gang, con
   return stays_within_quota(context, gang, queue, claimed);
 }
 
+QuotaUse certain_use(const PlanContext& context, const Workload& gang, const PlanQueue& queue) {
+  QuotaUse use;
+  for (const auto& [resource, amount] : least_request(gang, queue)) {
+    const std::vector<FlavorId>& flavors = group_of(queue, resource)->flavors;
+    if (flavors.size() != 1) continue;
+    const Symbol flavor = context.definitions->flavors[index(flavors[0])].name;
+    if (const auto column =
+            context.worlds->current().ledger().column(queue.quota.value(), flavor, resource))
+      use[*column] = amount;
+  }
+  return use;
+}
+
 bool reclaims_without_own_victims(const PlanContext& context, const Workload& gang,
                                   const PlanQueue& queue) {
   if (queue.preemption.within_cohort == Whom::kNever) return false;

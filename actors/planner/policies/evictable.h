@@ -42,6 +42,8 @@ bool has_lent_quota(const PlanContext& context, const Workload& gang, const Plan
 std::string vain_reclaim_text(const PlanContext& context, const Workload& gang,
                               const PlanQueue& queue);
 
+/// Returns what the gang takes at least of the resources that have only one flavor.
+QuotaUse certain_use(const PlanContext& context, const Workload& gang, const PlanQueue& queue);
 /// Returns true if the gang may reclaim without first evicting gangs of its own queue.
 bool reclaims_without_own_victims(const PlanContext& context, const Workload& gang,
                                   const PlanQueue& queue);

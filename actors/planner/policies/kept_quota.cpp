@@ -89,8 +89,7 @@ void KeptQuota::note_start(const WindowItem& gang) {
 
 /// The patient gangs keep quota in their order, as long as it is enough for all of them.
 const Workload* KeptQuota::owner_of(const PlanContext& context, const PlanQueue& queue,
-                                    const WindowItem& gang,
-                                    const std::vector<PodSetDecision>& pod_sets) const {
+                                    const WindowItem& gang, const Use& use) const {
   // There, an owner behind this gang would never get its turn, and one before it blocks it anyway.
   if (queue.strategy == QueueStrategy::kStrictFifo) return nullptr;
   std::vector<const Owners*> earlier;
@@ -103,7 +102,7 @@ const Workload* KeptQuota::owner_of(const PlanContext& context, const PlanQueue&
                     [](const Owners* each) -> const WindowItem& { return *each->first; });
   const Ledger& ledger = context.worlds->current().ledger();
   const QuotaNode node = queue.quota.value();
-  const QuotaUse taken = quota_use_of(pod_sets, ledger, node);
+  const QuotaUse taken = use();
   const PreemptionPolicy::Whom whom = queue.preemption.within_queue;
   QuotaUse kept;
   for (const Owners* each : earlier) {

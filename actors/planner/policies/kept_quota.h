@@ -3,6 +3,7 @@
 // later gang of the queue that took it would make them borrowers, which may evict nobody.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 
@@ -15,6 +16,9 @@ QuotaUse reclaimed_quota(const PlanContext& context, const Preemption& found, Qu
 
 class KeptQuota {
  public:
+  /// Returns what a gang would take. It is called only if an earlier gang keeps quota.
+  using Use = std::function<QuotaUse()>;
+
   /// The window outlives this.
   explicit KeptQuota(const Window& window);
 
@@ -26,10 +30,9 @@ class KeptQuota {
                                           std::size_t at) const;
   /// The gang is admitted, or has a promise.
   void note_start(const WindowItem& gang);
-  /// Returns a patient gang whose quota the gang would take with these pods, or null.
+  /// Returns a patient gang whose quota the gang would take, or null.
   const Workload* owner_of(const PlanContext& context, const PlanQueue& queue,
-                           const WindowItem& gang,
-                           const std::vector<PodSetDecision>& pod_sets) const;
+                           const WindowItem& gang, const Use& use) const;
 
  private:
   struct Owners {

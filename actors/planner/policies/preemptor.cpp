@@ -174,6 +174,7 @@ bool Preemptor::spares_for_now() {
 void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
   const PreemptionState& state = state_in(context_);
   spared_ = std::move(spared);
+  only_.clear();
   closed_.reset();
   blocking_budget_.clear();
   reclaims_in_vain_ = spares_owner_ = false;
@@ -380,7 +381,11 @@ VictimChoice Preemptor::choose_among(const Demand& demand, const MakeRules& make
     Overlay overlay(books(), demand);
     Contest contest = contest_of(overlay, only_surplus);
     contest.budgets = budgets;
-    if (!demand.domains.empty()) {
+    if (!only_.empty()) {
+      contest.only.emplace();
+      for (const GangId each : only_) contest.only->push_back(&contest.holders->at(each));
+      std::ranges::sort(*contest.only, [](const Holder* a, const Holder* b) { return *a < *b; });
+    } else if (!demand.domains.empty()) {
       contest.only = holders_of_domains(contest, context_.worlds->rack_source());
     } else if (!evictable.queues.empty()) {
       contest.only =
@@ -409,7 +414,8 @@ std::string Preemptor::obstacle(const Workload& workload, const PlanQueue& queue
 
 /// Who has evicted whom concerns single gangs, and not requests.
 bool Preemptor::may_share(const PlanQueue& queue, const Demand& demand) const {
-  const bool shares = context_.shared_searches != nullptr && closed_ && !demand.shape.empty() &&
+  const bool shares = context_.shared_searches != nullptr && closed_ && only_.empty() &&
+                      !demand.shape.empty() &&
                       context_.options->profile.victims != config::Victims::kFewest;
   const bool has_past =
       !spared_.empty() || (context_.new_admissions != nullptr &&

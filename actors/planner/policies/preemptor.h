@@ -44,6 +44,8 @@ class Preemptor {
   /// evicted it or that it has evicted since the last change from outside.
   void search_for(GangId gang, std::set<GangId> spared = {});
 
+  /// Until search_for(), only these gangs are candidates. An empty set stands for all.
+  void search_only_among(std::set<GangId> gangs) { only_ = std::move(gangs); }
   /// Until search_for(), the searches may answer for other queues too. The usage is that of the
   /// plan without the claimed gangs, and these cells are closed.
   void share_searches(std::vector<topology::CellId> closed) { closed_ = std::move(closed); }
@@ -133,7 +135,7 @@ class Preemptor {
   KaiGuarantees guarantees_;
   std::map<GangId, std::shared_ptr<const Admission>> shedding_;  // with the victims of this plan
   std::optional<std::set<GangId>> claimed_;
-  std::set<GangId> spared_, gone_;
+  std::set<GangId> spared_, gone_, only_;
   std::vector<std::pair<GangId, GangId>> victims_of_;    // This is the history, by preemptor.
   std::optional<std::vector<topology::CellId>> closed_;  // share_searches() sets it.
   std::set<std::string> withdrawn_;  // Nobody needs to wait for these claimed gangs.

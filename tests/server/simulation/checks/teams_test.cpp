@@ -149,6 +149,15 @@ TEST_F(PatientTeam, GivesThatQuotaUpWhenTheOwnerLeaves) {
   EXPECT_THAT(events("later"), HasSubstr("Admitted"));
 }
 
+TEST_F(PatientTeam, LetsALaterJobReclaimOnceTheOwnerHasLeft) {
+  wait_for_reclaim(3);
+  start_job({"refill", 1, Way::kGate, "b"});
+  ASSERT_THAT(says("later"), StartsWith("Waiting QuotaKept"));
+  server.erase("jobs", "owner");
+  run(70);
+  EXPECT_THAT(events("later"), HasSubstr("Admitted"));
+}
+
 TEST_F(PatientTeam, LetsLaterJobsUseTheRestOfItsQuota) {
   wait_for_reclaim(4);
   EXPECT_THAT(events("later"), HasSubstr("Admitted"));
