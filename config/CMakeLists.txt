@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-tessera_library(tessera_config OPTIMIZE 1 FOLDERS . LINK tessera_model)
+tessera_library(tessera_config OPTIMIZE s FOLDERS . LINK tessera_model)

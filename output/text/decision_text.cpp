@@ -142,6 +142,14 @@ std::string behind_text(const Decision& decision, Form form) {
          (decision.waits_in_rounds ? "" : " in a StrictFIFO queue");
 }
 
+std::string invalid_text(const ClusterView& cluster, const Decision& decision,
+                         const Evidence& evidence, Form form) {
+  const core::Workload& workload = workload_of(cluster, decision);
+  if (!workload.invalid.empty()) return workload.invalid_text();
+  return decision.rejections.empty() ? decision.detail
+                                     : failed_placement_text(cluster, decision, evidence, form);
+}
+
 std::string reason_text(const ClusterView& cluster, const Decision& decision,
                         const Evidence& evidence, Form form) {
   const std::string it = form == Form::kClause ? "it " : "";
@@ -197,12 +205,8 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
       return (form == Form::kClause ? "it is gated by " : "gated by ") + decision.detail;
     case Reason::kAdmissionCheck:
       return "admission check " + decision.detail + " stands in the way";
-    case Reason::kInvalid: {
-      const core::Workload& workload = workload_of(cluster, decision);
-      if (!workload.invalid.empty()) return workload.invalid_text();
-      return decision.rejections.empty() ? decision.detail
-                                         : failed_placement_text(cluster, decision, evidence, form);
-    }
+    case Reason::kInvalid:
+      return invalid_text(cluster, decision, evidence, form);
     default:
       return decision.detail;
   }
