@@ -215,7 +215,7 @@ void Cycle::take_inputs() {
                          only_end_pods(record_->inputs);
   router_.next_request().begins_instant =
       router_.next_request().begins_instant || (are_first && !continues);
-  if (!record_->inputs.empty() && !continues) router_.promises().confirm_evictions();
+  if (!record_->inputs.empty() && !continues) router_.promises().confirm_instant();
   counters_.inputs = inputs_.taken();
   held_ = false;
   const std::size_t updates = router_.next_request().updates.size();

@@ -8,6 +8,7 @@ namespace {
 void withdraw(const Withdrawal& withdrawal, GangRouter& router, CycleRecord& record) {
   const GangId id = withdrawal.gang;
   if (!withdrawal.growth) {
+    router.promises().overtake_followers(*router.gangs().find(id), router.gangs());
     LifeStep step = router.gangs().take(Evict{id});
     step.evicted = step.begins_eviction = false;  // Its patience does not begin again.
     record.evicted.push_back(id);
@@ -49,6 +50,9 @@ bool take_preemptions(const Plan& plan, GangRouter& router, CycleRecord& record)
     const bool is_held = refused.preemption->is_held;
     if (is_held)
       router.promises().give(refused.gang, refused.workload, refused.preemption->promise);
+    if (is_held && !refused.grows && refused.preemption->victims.empty() &&
+        refused.preemption->withdrawals.empty())
+      router.promises().allow_overtaking(refused.gang);
     for (const Withdrawal& each : refused.preemption->withdrawals) {
       router.promises().note_history(each.gang, refused.gang);
       withdraw(each, router, record);

@@ -28,6 +28,7 @@ PreemptionState& Promises::edit() {
 void Promises::give(GangId gang, std::shared_ptr<const Workload> workload,
                     std::shared_ptr<const Promise> promise) {
   lapsed_.erase(gang);
+  followers_.erase(gang);
   edit().promises[gang] = {std::move(workload), std::move(promise)};
 }
 
@@ -51,10 +52,23 @@ void Promises::adopt(const Admitted& held) {
 
 void Promises::stop_awaiting(const Workload& victim) {
   for (auto& [gang, each] : edit().promises) {
-    if (!awaits(each, victim)) continue;
-    each.promise = std::make_shared<Promise>(
-        Promise{each.promise->admission, {}, each.promise->grows, each.promise->repairs});
-    wake();
+    if (awaits(each, victim)) await_nobody(each);
+  }
+}
+
+void Promises::await_nobody(PreemptionState::Promised& gang) {
+  gang.promise = std::make_shared<Promise>(
+      Promise{gang.promise->admission, {}, gang.promise->grows, gang.promise->repairs});
+  wake();
+}
+
+void Promises::overtake_followers(const Gang& withdrawn, const GangTable& gangs) {
+  for (const GangId id : followers_) {
+    if (!has(id)) continue;
+    const Gang& follower = *gangs.find(id);
+    if (follower.queue == withdrawn.queue &&
+        follower.workload->priority <= withdrawn.workload->priority)
+      await_nobody(edit().promises.at(id));
   }
 }
 

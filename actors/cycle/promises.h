@@ -45,7 +45,16 @@ class Promises {
   void confirm_eviction(GangId victim) { unconfirmed_.erase(victim); }
   /// The gang was placed as if these siblings were gone, so they must not come back.
   void confirm_evicted_siblings(const Workload& gang);
-  void confirm_evictions() { unconfirmed_.clear(); }
+  /// Notes a promise of this instant that only waits for the victims of others.
+  void allow_overtaking(GangId gang) { followers_.insert(gang); }
+  /// Such promises in the queue of a withdrawn gang lapse, unless they have a higher priority. That
+  /// gang had its turn before them.
+  void overtake_followers(const Gang& withdrawn, const GangTable& gangs);
+  /// Makes the evictions and promises of the instant final.
+  void confirm_instant() {
+    unconfirmed_.clear();
+    followers_.clear();
+  }
   /// Ends one unconfirmed eviction that its preemptor no longer waits for, and returns the victim.
   std::optional<std::pair<GangId, Gang>> cancel_needless_eviction();
   /// Where evictions are only supposed, they end with their preemptor.
@@ -72,11 +81,12 @@ class Promises {
   PreemptionState& edit();
   /// The promises that counted on its room lapse in their next turn, unless they can start.
   void stop_awaiting(const Workload& victim);
+  void await_nobody(PreemptionState::Promised& gang);
 
   std::shared_ptr<PreemptionState> state_ = std::make_shared<PreemptionState>();
   std::map<std::pair<GangId, GangId>, int> repeats_;
   std::map<GangId, Gang> unconfirmed_;
-  std::set<GangId> lapsed_;
+  std::set<GangId> lapsed_, followers_;
   bool shared_ = false, due_ = false;
 };
 

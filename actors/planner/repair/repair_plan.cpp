@@ -111,7 +111,7 @@ class RepairTurns {
       if (held(each->gang).admission->has_open_slots()) {
         complete(held(each->gang));
       } else {
-        take(plan_replacement(context_, *each));
+        replace_hosts(*each);
       }
     }
     for (Replacement& failure : std::exchange(incomplete_, {})) {
@@ -121,6 +121,16 @@ class RepairTurns {
       hold_free_nodes(gang);
       if (gang.admission->has_open_slots()) take(std::move(failure));
     }
+  }
+
+  /// The room that is held for the gang's growth serves its repair first.
+  void replace_hosts(const Replace& asked) {
+    const bool has_promise = usage_.has_promise(asked.gang);
+    usage_.end_promise(asked.gang);
+    take(plan_replacement(context_, asked));
+    if (!has_promise) return;
+    const auto& [workload, promise] = context_.preemptions->promises.at(asked.gang);
+    usage_.promise(asked.gang, *workload, promise->admission);
   }
 
   Admitted held(GangId gang) const {

@@ -537,6 +537,15 @@ TEST(AllFeatures, HoldInRareStoriesWithRingsOfPoliciesAndNeedlessVictims) {
   }
 }
 
+TEST(AllFeatures, HoldWhenAGangThatHasLostANodeHasRoomToGrow) {
+  Story displacing = random_story(459), with_flavors = random_story(1716);
+  protect_large_jobs(displacing);
+  add_flavors(with_flavors);
+  add_lab_jobs(with_flavors);
+  for (const Story& story : {displacing, with_flavors})
+    EXPECT_GT(StoryCheck(story, story.simulate()).preemptions, 0);
+}
+
 TEST(AllFeatures, HoldWhenAReclaimWithdrawsAPreemptorThatWantsToGrow) {
   Story story = random_story(581);
   for (StoryJob& job : story.jobs) job.grace = 0;
