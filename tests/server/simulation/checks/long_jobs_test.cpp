@@ -47,6 +47,20 @@ TEST_F(LongJobs, AnOpenSlotDisplacesInAnotherQueueWhileTheOtherPodsRun) {
   EXPECT_THAT(all, HasSubstr("evicted for job/train, which has lost a node"));
 }
 
+TEST_F(LongJobs, AGangThatStillHasItsMinimumDisplacesNobody) {
+  options.protected_gpus = 8;
+  add_queue("b", 16);
+  add_job({.name = "train", .pods = 3, .minimum = 2});
+  serve(options);
+  add_job({"one", 1, Way::kGate, "b"});
+  run(10);
+  const std::set<std::string> bystander = running("one");
+  controllers.drain("r-0");
+  run(100);
+  EXPECT_THAT(running("train"), SizeIs(2));
+  EXPECT_THAT(running("one"), AllOf(SizeIs(1), bystander));
+}
+
 TEST_F(LongJobs, ASmallerGangDisplacesNobody) {
   options.protected_gpus = 13;
   train_beside_backlog(3);
@@ -77,6 +91,18 @@ TEST_F(LongJobs, AGangThatWasDeactivatedDoesNotRecover) {
   uncordon();
   EXPECT_FALSE(is_recovering());
   EXPECT_THAT(running("train"), IsEmpty());
+}
+
+TEST_F(LongJobs, AJobThatItsUserSuspendsDoesNotRecover) {
+  train_beside_backlog(4);
+  workloads.stop_controller("train");
+  controllers.set_gpus("r-0", 0);
+  controllers.fail_pods("r-0");
+  run(10);
+  ASSERT_TRUE(is_recovering());
+  workloads.patch("train", {{"spec", {{"suspend", true}}}});
+  run(10);
+  EXPECT_FALSE(is_recovering());
 }
 
 TEST_F(LongJobs, AJobThatIsEnlargedDoesNotRecover) {
