@@ -259,7 +259,9 @@ void Reflector::end_list() {
     ports_.sink.erase(resource_, Name::of_key(each.first));
     return true;
   });
-  set_state(State::kListed);
+  // A list after a broken watch does not change the state, but preemptions wait for its end.
+  state_ = State::kListed;
+  ports_.state_changed();
 }
 
 void Reflector::watch() {
