@@ -24,7 +24,10 @@ Directive PodStopper::shedding(const core::WorkloadState& gang) {
 }
 
 StopState PodStopper::state(const core::WorkloadState& gang) const {
-  if (is_over_) return StopState::kOver;
+  // An earlier leader may have passed on the room of a gang without pods, so it is never spared.
+  const auto runs = [](const auto& member) { return member.second->runs(); };
+  if (gang.evicting ? std::ranges::none_of(mirror_.members(gang.workload->uid), runs) : is_over_)
+    return StopState::kOver;
   const Job* job = gang.evicting ? suspendable_job(mirror_, *gang.workload) : nullptr;
   if (job != nullptr && (job->suspended || writer_.outcome().sent_suspend))
     return StopState::kSuspended;

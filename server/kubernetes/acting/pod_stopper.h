@@ -55,7 +55,7 @@ class PodStopper {
   WaitMarks marks_;
   std::int64_t stopped_at_ = 0, spared_until_ = 0;
   int blocked_evictions_ = 0;
-  bool is_over_ = false;  // None of the pods that it loses runs.
+  bool is_over_ = false;  // None of the pods that it sheds runs.
 };
 
 }  // namespace tessera::kubernetes

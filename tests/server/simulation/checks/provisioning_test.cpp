@@ -130,6 +130,22 @@ TEST_F(Provisioning, APreemptedGangLosesItsRequestWithoutAFailure) {
   EXPECT_EQ(gang_status("first")["provisioning"], (Json{{"attempt", 1}}));
 }
 
+TEST_F(Provisioning, ANewLeaderDoesNotSpareAVictimWhoseQuotaIsPassedOn) {
+  respond_with(Response::kPending);
+  serve(options);
+  add_job({"first", 3});
+  run(10);
+  refuse({"update ", "/gangs/job-first", R"("phase":"Waiting")"}, 500);
+  add_job(urgent(3));
+  run(5);
+  ASSERT_EQ(text(gang_status("first"), {"phase"}), "Evicting");
+  fail_over(options);
+  allow_all();
+  run(30);
+  EXPECT_THAT(owner_of(only(kRequests)), HasSubstr("urgent"));
+  EXPECT_THAT(events("first"), Not(HasSubstr("EvictionCancelled")));
+}
+
 TEST_F(Provisioning, AGangThatIsResizedWhileItWaitsMakesAnotherRequest) {
   respond_with(Response::kPending);
   serve(options);
