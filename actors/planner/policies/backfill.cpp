@@ -418,6 +418,18 @@ bool Backfill::comes_round_again(const std::vector<Reservation>& all) const {
          std::count_if(recent_reports_.begin(), recent_reports_.end(), is_same) >= kMostRounds;
 }
 
+bool Backfill::has_dropped_holder(const std::vector<Reservation>& all) const {
+  const auto holder_of = [](const Reservation& each) { return each.holder.item.gang; };
+  return std::ranges::any_of(
+      reported_,
+      [&](GangId gang) {
+        return !std::ranges::contains(all, gang, holder_of) &&
+               !context_->worlds->live().contains(gang) &&
+               !context_->worlds->current().has_promise(gang);
+      },
+      holder_of);
+}
+
 void Backfill::report(Plan& plan, std::set<GangId> unserved) {
   constexpr std::size_t kMostReports = 64;
   // A holder that this plan has not reached keeps its reservation. Reporting that as a change would
@@ -442,6 +454,7 @@ void Backfill::report(Plan& plan, std::set<GangId> unserved) {
     if (!holders.contains(gang)) displaced_.insert(gang);
   }
   plan.reservations_changed = is_new_ || (!is_ring && !same_reservations(reported_, all));
+  plan.has_dropped_holder = plan.reservations_changed && has_dropped_holder(all);
   if (plan.reservations_changed) recent_reports_.push_back(reported_ = all);
   std::vector<ReservedStart> starts;
   starts.reserve(all.size());

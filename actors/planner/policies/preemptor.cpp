@@ -164,7 +164,7 @@ bool Preemptor::has_room_with(const Workload& workload, const PlanQueue& queue,
          });
 }
 
-/// A search keeps off reserved hosts, and nobody wakes the gang when a reservation moves.
+/// A search keeps off reserved hosts, and nobody wakes the gang when a holder moves to others.
 bool Preemptor::spares_for_now() {
   return !context_.backfill->reservations().empty() || !state_in(context_).history.empty() ||
          !shedding_.empty() || !claimed().empty() ||

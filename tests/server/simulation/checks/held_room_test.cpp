@@ -34,6 +34,21 @@ TEST_F(HeldRoom, AReservationOutlastsACordonDuringOtherChanges) {
   EXPECT_THAT(running("wide"), SizeIs(4));
 }
 
+TEST_F(HeldRoom, APreemptorTakesTheHostsOfAReservationThatEnds) {
+  add_queue("b", 16);
+  add_job({.name = "low", .pods = 4, .limit_seconds = 3600});
+  serve({"reserving"});
+  add_job(
+      {.name = "wide", .pods = 4, .way = Way::kSuspend, .queue = "b", .priority_class = "high"});
+  run(5);
+  add_job(urgent(1));
+  run(10);
+  ASSERT_THAT(running("low"), SizeIs(4));
+  set_active("wide", false);
+  run(45);
+  EXPECT_THAT(running("urgent"), SizeIs(1));
+}
+
 TEST_F(HeldRoom, ARaisedDeadlineDoesNotMoveAReservation) {
   Json job = job_manifest({"short", 1});
   job["spec"]["activeDeadlineSeconds"] = 60;
