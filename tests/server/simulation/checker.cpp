@@ -18,9 +18,7 @@ constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
     kBehindHolder{"waiting gang at rest", "it fits only on hosts that may be reserved", 6},
     kCannotPreempt{"waiting gang above lower priorities", "their room and quota are not enough"},
     kCannotReclaim{"waiting gang within its quota",
-                   "no borrowers of at most its size would make room"},
-    kReclaimMissed{"waiting gang within its quota",
-                   "the greedy search by racks has missed a set, and the Gang says so", 3};
+                   "no borrowers of at most its size would make room"};
 
 std::set<std::string> recorded_nodes(const Json& gang) {
   std::set<std::string> nodes;
@@ -379,7 +377,7 @@ bool Checker::could_reclaim(const Json& owner, Usage used, std::span<const Borro
   return could_reclaim(owner, std::move(used), borrowers.subspan(1));
 }
 
-void Checker::check_reclaim(const Json& owner, const Json& gang, Holders holders, Usage& used) {
+void Checker::check_reclaim(const Json& owner, Holders holders, Usage& used) {
   const std::string& queue = text(owner, {"metadata", "labels", kQueueLabel});
   const std::int64_t gpus = least_pods(owner) * gpus_per_pod(owner);
   const bool is_within_quota = !server_.get("clusterqueues", queue).is_null() &&
@@ -392,9 +390,6 @@ void Checker::check_reclaim(const Json& owner, const Json& gang, Holders holders
   };
   if (!reclaims(used)) return network_.pass(kCannotReclaim);
   if (can_hold_back(holders, used, reclaims)) return network_.pass(kBehindHolder);
-  if (text(gang, {"status", "message"}).find("would not free enough whole racks") !=
-      std::string::npos)
-    return network_.pass(kReclaimMissed);
   report(5, name_of(owner) + " could reclaim its quota");
 }
 
@@ -536,7 +531,7 @@ void Checker::check_workload(const Json& owner, const Json& gang, Holders holder
     network_.pass(has_room ? kBehindHolder : kDoesNotFit);
     if (has_room && !can_hold_back(holders, used, [&](Usage& taken) { return fits(owner, taken); }))
       report(5, what + " fits");
-    if (!has_room) check_reclaim(owner, gang, holders, used);
+    if (!has_room) check_reclaim(owner, holders, used);
     if (!has_room) check_preemption(owner, gang, holders, used);
   }
   if (text(gang, {"status", "ready"}) !=

@@ -96,7 +96,7 @@ class Checker {
   bool could_reclaim(const Json& owner, Usage used, std::span<const Borrower> borrowers);
   bool is_plain_victim(const Json& gang);
   void check_preemption(const Json& owner, const Json& gang, Holders holders, Usage used);
-  void check_reclaim(const Json& owner, const Json& gang, Holders holders, Usage& used);
+  void check_reclaim(const Json& owner, Holders holders, Usage& used);
 
   Network& network_;
   FakeApiServer& server_;

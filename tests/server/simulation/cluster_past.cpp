@@ -75,9 +75,14 @@ void ClusterPast::note_lost_nodes() {
     const std::vector<std::string> hosts = hosts_in(admission_of(gang));
     const std::string app = app_of_gang(gang);
     WorkloadPast& past = by_workload_[app];
-    // A gang cannot restart on a node that has left its rack.
+    if (is_admitted(gang)) {
+      std::erase_if(past.chosen_after,
+                    [&](const auto& each) { return !std::ranges::contains(hosts, each.first); });
+    }
+    for (const std::string& node : hosts) past.chosen_after.emplace(node, network_.lag.horizon());
+    // A gang cannot restart on a node that has left its rack since the gang got it.
     const auto is_lost = [&](const std::string& node) {
-      return is_broken(node) || by_node_[node].relabeled != kNever;
+      return is_broken(node) || by_node_[node].relabeled >= past.chosen_after.at(node);
     };
     if (std::any_of(hosts.begin(), hosts.end(), is_lost)) {
       past.lost_node = kStill;

@@ -41,6 +41,9 @@ struct WorkloadPast {
   std::int64_t had_pods = kNever;    // Enough of its pods existed for its minimum size.
   std::int64_t incomplete = kNever, incomplete_since = kNever;
   std::int64_t lost_node = kNever;  // A slot was on a broken node, and it was not whole since.
+  /// For each node of its slots, the leader knew all that preceded this time when it chose the
+  /// node.
+  std::map<std::string, std::int64_t> chosen_after;
   /// The GPUs of its minimum size were never below the first, and never above the second.
   std::int64_t fewest_gpus = INT64_MAX, most_gpus = 0;
 };

@@ -159,11 +159,7 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_damage(const Json& ga
     return slot.open && server_.get("nodes", slot.node).is_null();
   });
   // A pod on a deleted node is not replaced until the garbage collector has removed it.
-  const bool awaits_successor =
-      pods.running < pods.live &&
-      text(gang, {"status", "message"}).find("it will preempt when its pods exist") !=
-          std::string::npos &&
-      !text(gang, {"status", "message"}).starts_with("pod ");
+  const bool awaits_successor = has_deleted_node && pods.running < pods.live && has_candidate(gang);
   const std::int64_t grace = number(group, {"spec", "stalenessGracePeriod"}) * kSecond;
   const WorkloadPast& past = past_.workload(name);
   // A minimum that rises evicts nobody.
@@ -183,6 +179,21 @@ std::vector<DeadlineChecker::Row> DeadlineChecker::rows_of_damage(const Json& ga
       {"a PodGroup is below its minimum", is_tree && has_lost_pods, grace > 0 ? grace : kMaxWait,
        pods.released_uids},
   };
+}
+
+/// Returns true if another gang is admitted that this one may evict.
+bool DeadlineChecker::has_candidate(const Json& gang) {
+  const std::int64_t since = network_.lag.horizon();
+  const std::string& queue = text(admission_of(gang), {"clusterQueue"});
+  return std::ranges::any_of(server_.all("gangs"), [&](const auto& each) {
+    const Json& other = each.second;
+    const std::string& other_queue = text(admission_of(other), {"clusterQueue"});
+    if (other_queue.empty() || each.first == name_of(gang)) return false;
+    return (other_queue == queue ? priority_of(other) < priority_of(gang)
+                                 : past_.may_reclaim(queue, other_queue, since)) ||
+           past_.may_displace(past_.workload(app_of_gang(gang)), past_.workload(app_of_gang(other)),
+                              since);
+  });
 }
 
 bool DeadlineChecker::has_broken_replica(const Pods& pods) {

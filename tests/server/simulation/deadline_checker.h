@@ -48,6 +48,7 @@ class DeadlineChecker {
   Pods pods_of(const Json& gang);
   std::vector<Row> rows_of_start(const Json& gang, const Pods& pods, const Admission& own);
   std::vector<Row> rows_of_damage(const Json& gang, const Pods& pods, const Admission& own);
+  bool has_candidate(const Json& gang);
   bool has_broken_replica(const Pods& pods);
   std::vector<Row> rows_of_stop(const Json& gang, const Pods& pods);
   std::vector<Row> rows_of_request(const Json& gang);

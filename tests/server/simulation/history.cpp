@@ -517,19 +517,6 @@ class History : public Cluster {
     loop.after(loop.between(kSecond, 10 * kSecond), [this] { keep_replicas_running(); });
   }
 
-  /// A gang whose search for victims had to keep off reserved hosts is tried again with the next
-  /// change of any pod, and in a real cluster that never takes long.
-  void run_short_pod() {
-    if (server.all("nodes").empty()) return;
-    Json pod = named("cron");
-    pod["spec"]["containers"][0] = {{"name", "main"}};
-    pod["spec"]["nodeName"] = server.all("nodes").begin()->first;
-    pod["status"]["phase"] = "Running";
-    server.put("pods", pod);
-    run(5);
-    server.erase("pods", "cron");
-  }
-
   void come_to_rest() {
     constexpr int kMostPeriods = 10, kPeriodSeconds = 70;  // Conditions change once a minute.
     network.note("the faults stop");
@@ -548,15 +535,13 @@ class History : public Cluster {
       if (!is_usable(server.get("nodes", node)))
         server.patch("nodes", node, {{"spec", {{"unschedulable", nullptr}}}});
     }
-    run(45);  // Late requests arrive, and pauses end.
-    run_short_pod();
+    run(45);                   // Late requests arrive, and pauses end.
     int periods_of_lists = 0;  // A slow list can take a dozen periods by itself.
     for (int period = 0; period < kMostPeriods + periods_of_lists; ++period) {
       while (workloads.is_any_backing_off()) run(kPeriodSeconds);
       const std::int64_t before = network.activity();
       run(kPeriodSeconds);
       const bool still_lists = network.lag.was_raised_since(loop.now() - kPeriodSeconds * kSecond);
-      if (still_lists) run_short_pod();
       if (still_lists && periods_of_lists < kMostPeriods) ++periods_of_lists;
       if (network.activity() != before || has_backoff() || still_lists) continue;
       Replica& leader = *current_.at(current_[0]->leads() ? 0 : 1);

@@ -288,6 +288,14 @@ bool StopChecker::stops_borrowing(const std::string& gang, const Statement& stat
     const WorkloadPast& victim = past_.workload(workload_of(key));
     if (victim.queues.contains(queue)) gpus -= victim.most_gpus;
   }
+  // These may have been admitted after the decision, in the room that the gang has left.
+  for (const auto& [name, other] : server_.all("gangs")) {
+    const std::string app = app_of_gang(other);
+    if (app == gang || !is_admitted(other) || past_.workload(app).waited < stated.horizon ||
+        text(admission_of(other), {"clusterQueue"}) != queue)
+      continue;
+    for (const RecordedSlot& slot : slots_of(admission_of(other))) gpus -= slot.gpus;
+  }
   return gpus <= nominal_gpus(server_.get("clusterqueues", queue));
 }
 

@@ -194,10 +194,15 @@ std::string TrayFailures::fail_and_recover(Harm harm) {
       cluster_.controllers.fail_pods(node);
   };
   std::optional<Verdict> exemption;
+  std::int64_t restarted = kNever;
   for (; !runs_without(ranks); run_one_second()) {
+    if (restarted == kNever && count_missing(ranks, cluster_.running(kName)) >= kSlice)
+      restarted = loop_.now();
     const std::int64_t due = std::max(began, cluster_.workloads.creates_from(kName)) + kRepairTime;
     if (admitted_at() != admission && !exemption) {
-      if (harm != Harm::kDrain || !cluster_.network.lag.was_raised_since(began))
+      const Lag& lag = cluster_.network.lag;
+      const bool is_hidden = lag.is_raised() && lag.horizon() < restarted;
+      if (harm != Harm::kDrain || !is_hidden)
         return "the job has lost its racks: " + cluster_.events(kName);
       exemption = kRestartUnseen;
     }

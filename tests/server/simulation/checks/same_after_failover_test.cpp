@@ -251,6 +251,11 @@ std::vector<FailoverState> states_of_preemptors() {
          s.loop.after(45 * kSecond, [&s] { s.allow_all(); });
        },
        "urgent Waiting Preempting 0; low Evicting Preempted 4;"},
+  };
+}
+
+std::vector<FailoverState> states_of_waiting_gangs() {
+  return {
       {"IsPatient",
        [](Scene& s) {
          s.options.profile = "patient";
@@ -295,8 +300,9 @@ std::vector<FailoverState> states_of_preemptors() {
 
 std::vector<FailoverState> failover_states() {
   std::vector<FailoverState> all;
-  for (const auto some : {waiting_states, states_of_restarts_and_victims,
-                          states_of_services_and_orders, states_of_preemptors}) {
+  for (const auto some :
+       {waiting_states, states_of_restarts_and_victims, states_of_services_and_orders,
+        states_of_preemptors, states_of_waiting_gangs}) {
     for (const FailoverState& each : some()) all.push_back(each);
   }
   return all;
