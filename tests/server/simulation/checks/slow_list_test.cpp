@@ -45,22 +45,23 @@ TEST_F(SlowList, AnOldPageDoesNotBringADeletedPodBack) {
   EXPECT_THAT(running("next"), SizeIs(4));
 }
 
+/// The last page has no pod of either gang.
 TEST_F(SlowList, APreemptionGoesOnAsSoonAsTheListOfABrokenWatchEnds) {
   network.page_time = 0;
-  add_job({"low", 4});
+  add_job({"a-low", 4});
   serve();
   network.page_time = 10 * kSecond;
   refuse({"watch /api/v1/pods"}, 410);
   run(40);
   allow_all();
   run(20);
-  add_job(urgent(4));
+  add_job({.name = "a-high", .pods = 4, .priority_class = "high"});
   run(5);
-  ASSERT_THAT(says("urgent"), StartsWith("Waiting Preempting"));
-  ASSERT_THAT(running("low"), SizeIs(4));
+  ASSERT_THAT(says("a-high"), StartsWith("Waiting Preempting"));
+  ASSERT_THAT(running("a-low"), SizeIs(4));
   for (std::size_t last = 0; last != network.log.rfind("list /api/v1/pods"); run(11))
     last = network.log.rfind("list /api/v1/pods");
-  EXPECT_THAT(running("low"), IsEmpty());
+  EXPECT_THAT(running("a-low"), IsEmpty());
 }
 
 TEST_F(SlowList, ListsThatKeepExpiringCountAsTrouble) {
