@@ -16,12 +16,12 @@
 
 namespace tessera::kubernetes {
 
-class GangActor {
+class GangActor final : public Participant {
  public:
   /// `inherited`: an earlier leader may still have releases of this gang on their way.
   GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited,
             const NodeOrdersFactory& node_orders);
-  ~GangActor();
+  ~GangActor() override;
 
   /// Null: the record has no gang.
   void set_gang(live::GangPtr gang);
@@ -35,11 +35,10 @@ class GangActor {
     return gang_ && gang_->workload->uid == gang.workload->uid;
   }
 
-  // Only Preemptions calls these three, and sends the orders.
-  StopState stop_state() const;
-  /// Returns nothing while a write to a Workload leaves open whether it is evicted.
-  std::optional<core::Order> cancel_eviction();
-  core::GangOrder give_up_preemption(const core::AbortCause& cause);
+  void note_verdict() override { wake(true); }
+  StopState stop_state() const override;
+  std::optional<core::Order> cancel_eviction() override;
+  core::GangOrder give_up_preemption(const core::AbortCause& cause) override;
 
   /// It has said so, and has not been woken since.
   bool is_idle() const { return idle_; }

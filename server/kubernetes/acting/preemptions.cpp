@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "server/kubernetes/acting/gang_actor.h"
+#include "server/kubernetes/acting/gang_facts.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -134,7 +134,7 @@ bool Preemptions::may_stop(const core::WorkloadState& victim) const {
 }
 
 StopState Preemptions::state_of(const core::WorkloadState& gang) const {
-  const GangActor* actor = gang.stopped ? nullptr : actor_of_(gang);
+  const Participant* actor = gang.stopped ? nullptr : actor_of_(gang);
   return actor == nullptr ? StopState::kOver : actor->stop_state();
 }
 
@@ -293,7 +293,7 @@ void Preemptions::enter(Preemption& preemption, Stage stage, const Keys& guarded
                (stage == Stage::kStoppingAll ||
                 (stage == Stage::kStoppingGuarded && guarded.contains(key)));
     if (!may_stop || could_stop) continue;
-    if (GangActor* actor = actor_of_(*losing_.at(key))) actor->wake(true);
+    if (Participant* actor = actor_of_(*losing_.at(key))) actor->note_verdict();
   }
 }
 
@@ -327,7 +327,7 @@ void Preemptions::abort(Keys spared, core::AbortCause cause) {
     for (const std::string& key : preemptors_awaiting(std::exchange(added, {}))) {
       if (!aborted.insert(key).second) continue;
       const core::WorkloadState& preemptor = *preemptors_.at(key);
-      if (GangActor* actor = preemptor.stored ? nullptr : actor_of_(preemptor))
+      if (Participant* actor = preemptor.stored ? nullptr : actor_of_(preemptor))
         orders.emplace_back(actor->give_up_preemption(cause));
       if (all_.contains(key)) all_.at(key).stage = Stage::kAborted;
       for (const std::string& victim : revocable_victims(key)) {
@@ -336,7 +336,7 @@ void Preemptions::abort(Keys spared, core::AbortCause cause) {
     }
   }
   for (const std::string& key : spared) {
-    GangActor* actor = losing_.contains(key) ? actor_of_(*losing_.at(key)) : nullptr;
+    Participant* actor = losing_.contains(key) ? actor_of_(*losing_.at(key)) : nullptr;
     if (auto order = actor == nullptr ? std::nullopt : actor->cancel_eviction()) {
       orders.push_back(*std::move(order));
       being_spared_[key] = losing_.at(key);
@@ -358,7 +358,7 @@ void Preemptions::finish_abort(const Keys& spared, const Keys& aborted) {
   for (const std::string& key : spared) {
     const auto sent = being_spared_.extract(key);
     if (!sent) continue;
-    if (GangActor* actor = actor_of_(*sent.mapped())) actor->wake(true);
+    if (Participant* actor = actor_of_(*sent.mapped())) actor->note_verdict();
     if (!losing_.contains(key)) staying.insert(key);
   }
   for (const std::string& key : aborted) {

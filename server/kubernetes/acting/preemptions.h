@@ -26,10 +26,23 @@ enum class StopState : std::uint8_t {
 /// Returns true if the gang loses pods only because a preemptor needs them.
 bool is_victim(const core::WorkloadState& gang);
 
+/// What a preemption needs from the actor of a victim or a preemptor.
+class Participant {
+ public:
+  virtual ~Participant() = default;
+
+  /// The gang may stop its pods now, or it keeps them.
+  virtual void note_verdict() = 0;
+  virtual StopState stop_state() const = 0;
+  /// Returns nothing while a write to a Workload leaves open whether it is evicted.
+  virtual std::optional<core::Order> cancel_eviction() = 0;
+  virtual core::GangOrder give_up_preemption(const core::AbortCause& cause) = 0;
+};
+
 class Preemptions {
  public:
   /// Returns null if the gang has no actor.
-  using ActorOf = std::function<GangActor*(const core::WorkloadState&)>;
+  using ActorOf = std::function<Participant*(const core::WorkloadState&)>;
 
   Preemptions(const Leadership& shared, ActorPtr actor, ActorOf actor_of)
       : shared_(shared), actor_(std::move(actor)), actor_of_(std::move(actor_of)) {}
