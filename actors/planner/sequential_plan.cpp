@@ -333,8 +333,9 @@ class SequentialPlan {
     told.reason = told.preemption  ? Reason::kPreempting
                   : attempt.placed ? Reason::kQuota
                                    : Reason::kNone;
+    // A gang that waits for the owner of the quota must not reserve the nodes that the owner needs.
     refused.hope.reserves = context_->options->profile.reserves() && told.reason == Reason::kNone &&
-                            waits_for_ends(attempt);
+                            later.owner == nullptr && waits_for_ends(attempt);
     reserve(window, item, refused.hope);
     note(later, search_.may_evict(item, queue), refused.hope, told);
     if (!attempt.placed) told.attempt = std::move(attempt);

@@ -124,6 +124,23 @@ TEST_F(Teams, ANewLeaderKeepsThatQuotaFromASmallJobThatIsDueSooner) {
   EXPECT_THAT(running("owner"), SizeIs(3));
 }
 
+// The evicted Job is first in the order of its queue, but has waited less than the owner.
+TEST_F(Teams, AJobThatIsKeptFromTheQuotaReservesNoNodeOfTheOwner) {
+  own(1, 3);
+  serve({"patient"});
+  start_job({.name = "evicted", .gpus = 2});
+  hold("a");
+  start_job({"owner", 1, Way::kSuspend});
+  server.patch("clusterqueues", "a", {{"spec", {{"stopPolicy", "HoldAndDrain"}}}});
+  run(60);
+  start_job({"large", 3, Way::kGate, "b"});
+  start_job({"small", 1, Way::kGate, "b"});
+  run(300);
+  server.patch("clusterqueues", "a", {{"spec", {{"stopPolicy", "None"}}}});
+  run(100);
+  EXPECT_THAT(running("owner"), SizeIs(1)) << says("owner");
+}
+
 TEST_F(Teams, AnOwnerThatWouldBorrowCpusIsToldSo) {
   own(4, 0);
   for (const auto& [queue, cpus] : {std::pair("a", "1"), {"b", "100"}}) {
