@@ -69,17 +69,12 @@ class FairRules final : public Rules {
       if (std::ranges::any_of(too_large, is_equal)) continue;
       if (take_if(strategies_[0], next)) return true;
       if (passed_over.empty()) passed_over.push_back(&next);
-      if (too_large.size() < kMostSizes && !has_just_evicted(next)) too_large.push_back(next.held);
+      if (too_large.size() < kMostSizes && !has_just_evicted(*next.holder, contest()))
+        too_large.push_back(next.held);
     }
     return false;
   }
   static constexpr std::size_t kMostSizes = 16;
-
-  /// Shares can hand the room back and forth, so this gang's victims would have gone in vain.
-  bool has_just_evicted(const Candidate& candidate) const {
-    const NewAdmissions* recent = contest().new_admissions;
-    return recent != nullptr && recent->has_evicted_for(candidate.holder->admitted.gang);
-  }
 
   bool stays_within_nominal() const {
     const AssumedQuota assumed(ledger(), own_, demand().use);
@@ -136,7 +131,9 @@ class FairRules final : public Rules {
                        : within_nominal_ ? kInCohortReclamation
                                          : kInCohortFairSharing;
     if (candidate.reason != kInCohortFairSharing) return true;
-    if (contest().only_for_own_quota || has_just_evicted(candidate)) return false;
+    // Shares can hand the room back and forth, so this gang's victims would have gone in vain.
+    if (contest().only_for_own_quota || has_just_evicted(*candidate.holder, contest()))
+      return false;
     const auto [ours, theirs] = ledger().sides(own_, queue);
     if (strategy == FairStrategy::kInitialShare) return shares_.of(ours) < shares_.of(theirs);
     contest().overlay->move_quota(candidate, -1);

@@ -12,6 +12,11 @@ bool has_not_started(const Candidate& candidate, const Contest& contest) {
           contest.new_admissions->has_admitted(candidate.holder->admitted.gang));
 }
 
+bool has_just_evicted(const Holder& holder, const Contest& contest) {
+  return contest.new_admissions != nullptr &&
+         contest.new_admissions->has_evicted_for(holder.admitted.gang);
+}
+
 bool policy_allows(PreemptionPolicy::Whom whom, const Workload& gang, const Workload& victim) {
   using Whom = PreemptionPolicy::Whom;
   if (whom == Whom::kAny || whom == Whom::kNever) return whom == Whom::kAny;
@@ -54,7 +59,7 @@ void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::ui
   const PlanQueue* own = contest_.definitions->queue_of_node[static_cast<std::size_t>(queue)];
   if (whom == Whom::kNever || own == nullptr) return;
   if (own->inactive != Reason::kNone && contest_.victims == config::Victims::kKueue) return;
-  const std::int64_t most_gpus = largest_fitting_victim(queue);
+  const Sizes sizes = sizes_in(queue);
   const Workload& preemptor = *demand().workload;
   // It returns false if no later gang can be a candidate.
   const auto consider = [&](const Holder& holder) {
@@ -62,10 +67,13 @@ void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::ui
       if (whom == Whom::kLowerPriority || holder.priority > preemptor.priority) return false;
       if (holder.admitted.workload->created <= preemptor.created) return true;
     }
+    // Its own victims would have gone in vain, for what other gangs of its queue have borrowed.
+    const bool needs_no_loan = holder.gpus > sizes.largest_fitting && holder.gpus <= sizes.owned;
+    if (needs_no_loan && has_just_evicted(holder, contest_)) return true;
     const auto known = std::ssize(candidates_);
     if (is_in_the_way(holder)) add_candidate(holder, list);
     for (Candidate& each : candidates_ | std::views::drop(known))
-      each.is_oversized = each.gpus > most_gpus && !each.leaves_first();
+      each.is_oversized = each.gpus > sizes.largest_fitting && !each.leaves_first();
     return true;
   };
   if (contest_.only) {
@@ -81,19 +89,21 @@ void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::ui
 
 /// A queue gives back at most what it has borrowed. A gang that is far larger than that, or than
 /// the preemptor, runs mostly on the queue's own quota or loses far more than it frees.
-std::int64_t Rules::largest_fitting_victim(QuotaNode queue) const {
+Rules::Sizes Rules::sizes_in(QuotaNode queue) const {
   constexpr std::int64_t kFarLarger = 4;
-  if (queue == demand().queue || contest_.victims != config::Victims::kLeastAtRisk)
-    return INT64_MAX;
+  Sizes sizes;
+  if (queue == demand().queue || contest_.victims != config::Victims::kLeastAtRisk) return sizes;
   std::int64_t borrowed = 0;
   for (const auto& flavor : contest_.definitions->flavors) {
     const auto column = ledger().column(queue, flavor.name, topology::gpu_resource());
-    if (column && std::ranges::contains(demand().contested, *column))
-      borrowed += std::max<std::int64_t>(
-          0, ledger().usage(queue, *column) - ledger().subtree(queue, *column));
+    if (!column || !std::ranges::contains(demand().contested, *column)) continue;
+    const std::int64_t owned = ledger().subtree(queue, *column);
+    sizes.owned = topology::saturating_add(sizes.owned, owned);
+    borrowed += std::max<std::int64_t>(0, ledger().usage(queue, *column) - owned);
   }
-  const std::int64_t needed = std::min(borrowed, demand().gpus);
-  return needed == 0 ? INT64_MAX : topology::saturating_mul(kFarLarger, needed);
+  if (const std::int64_t needed = std::min(borrowed, demand().gpus); needed > 0)
+    sizes.largest_fitting = topology::saturating_mul(kFarLarger, needed);
+  return sizes;
 }
 
 bool Rules::is_in_the_way(const Holder& holder) const {

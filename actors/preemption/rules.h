@@ -83,7 +83,13 @@ class Rules {
   void set_attempts(std::vector<bool> attempts) { attempts_ = std::move(attempts); }
 
  private:
-  std::int64_t largest_fitting_victim(QuotaNode queue) const;
+  /// These are GPUs of the contested flavors in one queue.
+  struct Sizes {
+    std::int64_t owned = 0;
+    std::int64_t largest_fitting = INT64_MAX;  // A larger victim is oversized.
+  };
+
+  Sizes sizes_in(QuotaNode queue) const;
   bool is_spared(const Holder& holder) const;
   void add_running(const Holder& holder, std::uint8_t list, Candidate::Part part);
   Candidate& append(const Holder& holder, std::uint8_t list, Candidate::Part part);
@@ -95,6 +101,8 @@ class Rules {
 
 /// Returns true if the candidate has got its pods in this instant.
 bool has_not_started(const Candidate& candidate, const Contest& contest);
+/// Returns true if the gang has received the room of its victims in this instant.
+bool has_just_evicted(const Holder& holder, const Contest& contest);
 
 /// Returns true if a policy with this value lets the gang evict the victim.
 bool policy_allows(PreemptionPolicy::Whom whom, const Workload& gang, const Workload& victim);

@@ -141,6 +141,25 @@ TEST_F(Teams, AJobThatIsKeptFromTheQuotaReservesNoNodeOfTheOwner) {
   EXPECT_THAT(running("owner"), SizeIs(1)) << says("owner");
 }
 
+TEST_F(Teams, AReclaimIsNotUndoneForWhatASmallJobBorrowsWhileItsVictimsEnd) {
+  add_rack("r", 6);
+  own(5, 1);
+  serve({"patient"});
+  for (const char* name : {"one", "two", "three"}) start_job({name, 1, Way::kGate, "b"});
+  run(600);
+  controllers.delay_next_step(pod("two", 0), 80 * kSecond);
+  controllers.delay_next_step(pod("three", 0), 75 * kSecond);
+  start_job({"large", 5});
+  start_job({"small", 1});
+  start_job({"four", 1, Way::kGate, "b"});
+  run(35);
+  ASSERT_THAT(says("large"), StartsWith("Waiting Preempting"));
+  workloads.finish_job("one");
+  run(200);
+  EXPECT_THAT(running("large"), SizeIs(5));
+  EXPECT_THAT(events("small"), HasSubstr("Preempted"));
+}
+
 TEST_F(Teams, AnOwnerThatWouldBorrowCpusIsToldSo) {
   own(4, 0);
   for (const auto& [queue, cpus] : {std::pair("a", "1"), {"b", "100"}}) {
