@@ -145,7 +145,11 @@ void QueueTracks::follow_reservations(const Plan& plan) {
     tracks_[queue].next.lapsed.push_back(gang);
     touched_.insert(queue);
   }
-  if (plan.has_dropped_holder) wake_sleepers();
+  for (const std::uint32_t q : plan.unreserved_for) {
+    if (!tracks_[q].may_sleep()) continue;
+    tracks_[q].next.wake.provisional = true;
+    touched_.insert(q);
+  }
   for (std::uint32_t q = 0; plan.reservations_changed && q < tracks_.size(); ++q) {
     if (!tracks_[q].holds_back && !tracks_[q].waits_for_placement) continue;
     tracks_[q].next.reservations_changed = true;

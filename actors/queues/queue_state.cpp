@@ -31,7 +31,8 @@ std::string text_of(const ScanRecord& record) {
 }  // namespace
 
 bool Wake::helps(const Hope& hope) const {
-  return all || (quota && hope.quota) || overlap(flavors, hope.flavors);
+  return all || (quota && hope.quota) || (provisional && hope.is_provisional) ||
+         overlap(flavors, hope.flavors);
 }
 
 void Wake::add_room(const std::vector<FlavorId>& freed) {

@@ -105,10 +105,11 @@ struct Sleeper {
 struct Wake {
   bool all = false;  // everything is worth a try
   bool quota = false;
+  bool provisional = false;           // Searches for victims may use hosts that were reserved.
   std::vector<FlavorId> flavors;      // ascending
   std::vector<std::uint32_t> shapes;  // An update of nodes or pods could help these.
 
-  bool any() const { return all || quota || !flavors.empty() || !shapes.empty(); }
+  bool any() const { return all || quota || provisional || !flavors.empty() || !shapes.empty(); }
   bool helps(const Hope& hope) const;
   /// `freed`: ascending.
   void add_room(const std::vector<FlavorId>& freed);

@@ -38,8 +38,8 @@ struct Plan {
       INT64_MAX;  // from then on a refused gang may be allowed to evict, or to backfill
   // With backfill.
   bool reservations_changed = false;
-  /// A gang has lost its reservation without getting room, so preemptors may use those hosts.
-  bool has_dropped_holder = false;
+  /// A gang has lost its reservation without getting room. These queues may preempt on its hosts.
+  std::vector<std::uint32_t> unreserved_for = {};
   std::optional<std::vector<ReservedStart>> starts = {};      // as of CycleRecord
   std::vector<std::pair<std::uint32_t, GangId>> lapsed = {};  // by queue, as of QueueStep
   std::vector<RefusedWorkload> not_grown = {};                // CycleRecord describes these.

@@ -418,16 +418,26 @@ bool Backfill::comes_round_again(const std::vector<Reservation>& all) const {
          std::count_if(recent_reports_.begin(), recent_reports_.end(), is_same) >= kMostRounds;
 }
 
-bool Backfill::has_dropped_holder(const std::vector<Reservation>& all) const {
+std::vector<std::uint32_t> Backfill::queues_freed_by(const std::vector<Reservation>& all) const {
+  const Definitions& definitions = *context_->definitions;
   const auto holder_of = [](const Reservation& each) { return each.holder.item.gang; };
-  return std::ranges::any_of(
-      reported_,
-      [&](GangId gang) {
-        return !std::ranges::contains(all, gang, holder_of) &&
-               !context_->worlds->live().contains(gang) &&
-               !context_->worlds->current().has_promise(gang);
-      },
-      holder_of);
+  std::set<FlavorId> freed;
+  for (const Reservation& each : reported_) {
+    const GangId gang = holder_of(each);
+    if (std::ranges::contains(all, gang, holder_of) || context_->worlds->live().contains(gang) ||
+        context_->worlds->current().has_promise(gang))
+      continue;
+    for (std::size_t f = 0; f < definitions.flavors.size(); ++f) {
+      if (uses(*each.start, definitions.flavors[f])) freed.insert_range(definitions.neighbours[f]);
+    }
+  }
+  std::vector<std::uint32_t> queues;
+  for (std::uint32_t q = 0; !freed.empty() && q < definitions.queues.size(); ++q) {
+    if (definitions.queues[q] != nullptr &&
+        may_use_flavor({q, {}}, [&](FlavorId each) { return freed.contains(each); }))
+      queues.push_back(q);
+  }
+  return queues;
 }
 
 void Backfill::report(Plan& plan, std::set<GangId> unserved) {
@@ -454,7 +464,7 @@ void Backfill::report(Plan& plan, std::set<GangId> unserved) {
     if (!holders.contains(gang)) displaced_.insert(gang);
   }
   plan.reservations_changed = is_new_ || (!is_ring && !same_reservations(reported_, all));
-  plan.has_dropped_holder = plan.reservations_changed && has_dropped_holder(all);
+  if (plan.reservations_changed) plan.unreserved_for = queues_freed_by(all);
   if (plan.reservations_changed) recent_reports_.push_back(reported_ = all);
   std::vector<ReservedStart> starts;
   starts.reserve(all.size());

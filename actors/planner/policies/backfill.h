@@ -128,7 +128,7 @@ class Backfill {
   bool binds(const Reservation& reservation, const Borrower& gang) const;
   const Reservation* in_the_way(const Borrower& gang, const Attempt& attempt) const;
   bool has_holder(FlavorId flavor) const;
-  bool has_dropped_holder(const std::vector<Reservation>& all) const;
+  std::vector<std::uint32_t> queues_freed_by(const std::vector<Reservation>& all) const;
   bool comes_round_again(const std::vector<Reservation>& all) const;
   std::shared_ptr<const ExpectedStart> find(const Blocked& gang,
                                             std::vector<topology::CellId> closed);
