@@ -254,6 +254,9 @@ class Live(ManualCase, ClusterCase):
         shown = self.manual("tessera rackmap --live")
         self.assertIn(self.rack, shown)
         self.assertEqual(self.manual("kubectl tessera rackmap"), shown)
+        self.assertRegex(
+            self.manual("tessera rackmap --live --by"), f"{self.rack} .* 2 .*job/first"
+        )
         self.manual("kubectl get nodes,pods")
         self.assertEqual(self.manual("tessera rackmap -C dump.json"), shown)
         self.assertRegex(self.manual("tessera topology show --live"), f"rack +{self.rack} +3 ")
