@@ -26,6 +26,7 @@ PreemptionStep preemption_step(PreemptionStage stage, const PreemptionCondition&
       {is_free_to_abort && preemption.lacks_pods, {kAborted, {kLacksPods}}},
       waits(preemption.lacks_pods, kLacksPods),
       waits(!preemption.is_recorded, "its Gang did not show the promised room in time"),
+      waits(preemption.awaits_admission, "a Gang of the borrowing queue was not written in time"),
       waits(!preemption.is_active, "it was being deactivated or deleted"),
       waits(preemption.has_changed_node, "the promised nodes kept changing"),
       waits(preemption.awaits_other_eviction, "another gang in its way did not stop in time"),

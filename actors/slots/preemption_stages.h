@@ -32,7 +32,8 @@ struct PreemptionCondition {
   bool is_listing_pods = false;
   bool is_overdue = false;  // It has been proposed for kubernetes.bindTimeout.
 
-  bool is_recorded = true;  // The preemptor's Gang shows the promise.
+  bool is_recorded = true;        // The preemptor's Gang shows the promise.
+  bool awaits_admission = false;  // A victim's queue borrows for a gang whose Gang lacks that.
   bool is_active = true;
   bool lacks_pods = false;
   bool has_changed_node = false;  // The scheduler has not heard of a change of a promised node.

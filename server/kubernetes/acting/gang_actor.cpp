@@ -187,6 +187,12 @@ void GangActor::reconcile() {
   gang_->evicting ? evict() : run();
 }
 
+bool GangActor::record(const GangStatus& status, Lane lane) {
+  const bool is_written = record_.write(*gang_, status, lane);
+  if (is_written || !record_.refusal().empty()) shared_.preemptions->note_recorded(*gang_);
+  return is_written;
+}
+
 void GangActor::follow_workload() {
   if (shared_.preemptions->is_being_spared(*gang_)) return;
   if (!kueue_record_)

@@ -79,7 +79,7 @@ class GangActor final : public Participant {
   void refresh_status(std::int64_t ready);
   void carry_out(Directive directive);
 
-  bool record(const GangStatus& status, Lane lane) { return record_.write(*gang_, status, lane); }
+  bool record(const GangStatus& status, Lane lane);
   std::string denial() const {
     return record_.refusal().empty() ? writer_.denial() : record_.refusal();
   }

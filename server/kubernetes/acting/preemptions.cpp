@@ -78,6 +78,7 @@ bool is_victim(const core::WorkloadState& gang) {
 }
 
 void Preemptions::take(const live::GangPtr& before, const live::GangPtr& after) {
+  follow_admission(before, after);
   const bool wants_room = after && !after->deactivated &&
                           (after->promise ? after->waits() || after->promise->grows
                                           : after->waits() && !shared_.profile.hold);
@@ -90,6 +91,31 @@ void Preemptions::take(const live::GangPtr& before, const live::GangPtr& after) 
   loses_pods(after) ? void(losing_[key] = after) : void(losing_.erase(key));
   follow_victim(before, after);
   wake();
+}
+
+void Preemptions::follow_admission(const live::GangPtr& before, const live::GangPtr& after) {
+  const core::Admission* had = before ? before->admission.get() : nullptr;
+  if (!after || !after->admission || after->stored) {
+    if (had != nullptr) note_recorded(*before);
+    return;
+  }
+  if (had == after->admission.get()) return;
+  const GangRecord* record = shared_.mirror.record(record_name(*after->workload));
+  const bool is_new = had != nullptr ? after->admission->pods() > had->pods()
+                                     : record == nullptr || !record->has_admission;
+  if (is_new && shared_.lease.is_held())
+    unrecorded_.try_emplace(after->workload->key(), after->admission->cluster_queue, calls_->now());
+}
+
+void Preemptions::note_recorded(const core::WorkloadState& gang) {
+  if (!unrecorded_.empty() && unrecorded_.erase(gang.workload->key()) > 0) wake();
+}
+
+/// A new leader would not know of it, and might find that the queue has borrowed nothing.
+bool Preemptions::has_unrecorded_admission(const std::string& queue, std::int64_t until) const {
+  return std::ranges::any_of(unrecorded_ | std::views::values, [&](const auto& each) {
+    return each.second <= until && each.first == queue;
+  });
 }
 
 void Preemptions::follow_victim(const live::GangPtr& before, const live::GangPtr& after) {
@@ -209,6 +235,7 @@ Preemptions::Finding Preemptions::examine(const std::string& preemptor,
   // A budget may already count an eviction whose pod still seems to run.
   BudgetSums of_pending, of_all;
   bool is_refused = false;
+  Keys borrowers;
   for (const std::string& key : preemption.victims | std::views::keys) {
     if (being_spared_.contains(key)) continue;
     const core::WorkloadState& victim = *losing_.at(key);
@@ -216,12 +243,17 @@ Preemptions::Finding Preemptions::examine(const std::string& preemptor,
     condition.has_begun = condition.has_begun || state != StopState::kPending;
     is_refused = is_refused || state == StopState::kRefused;
     if (state == StopState::kOver) continue;
+    if (victim.preempted && core::reclaims_quota(victim.preempted->reason))
+      borrowers.insert(victim.admission->cluster_queue);
     const std::vector<core::BudgetUse> budgets = enforced_budgets(shared_.mirror, victim);
     if (!budgets.empty()) out.guarded.insert(key);
     if (!victim.evicting) continue;  // Its budgets also count the pods that it keeps.
     of_all.add(shared_.mirror, budgets);
     if (state == StopState::kPending) of_pending.add(shared_.mirror, budgets);
   }
+  condition.awaits_admission = std::ranges::any_of(borrowers, [&](const std::string& queue) {
+    return has_unrecorded_admission(queue, preemption.proposed_at);
+  });
   condition.has_guarded_victim = !out.guarded.empty();
   condition.exceeds_budget = of_pending.is_exceeded();
   condition.is_blocked = is_refused && of_all.is_exceeded();

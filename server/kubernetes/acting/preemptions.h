@@ -51,6 +51,8 @@ class Preemptions {
   void take(const live::GangPtr& before, const live::GangPtr& after);
   /// Something has changed on which a preemption may depend.
   void wake();
+  /// The gang's Gang shows its admission, or the API server refuses it for good.
+  void note_recorded(const core::WorkloadState& gang);
 
   /// The victim's actor is woken when this becomes true.
   bool may_stop(const core::WorkloadState& victim) const;
@@ -78,6 +80,8 @@ class Preemptions {
   };
   using Findings = std::map<std::string, Finding>;
 
+  void follow_admission(const live::GangPtr& before, const live::GangPtr& after);
+  bool has_unrecorded_admission(const std::string& queue, std::int64_t until) const;
   void follow_victim(const live::GangPtr& before, const live::GangPtr& after);
   void propose(Preemption& preemption) const;
   StopState state_of(const core::WorkloadState& gang) const;
@@ -105,6 +109,8 @@ class Preemptions {
   std::unordered_map<std::string, live::GangPtr> losing_;  // These are evicted, or shed pods.
   /// The scheduler has not confirmed yet that the evictions of these gangs are cancelled.
   std::map<std::string, live::GangPtr> being_spared_;
+  /// This has the queue and the steady time of each admission that its Gang does not show yet.
+  std::unordered_map<std::string, std::pair<std::string, std::int64_t>> unrecorded_;
   bool woken_ = false;
   std::int64_t rests_until_ = 0;
 };

@@ -49,6 +49,7 @@ INSTANTIATE_TEST_SUITE_P(
 TEST(PreemptionWaits, EndAtTheDeadlineAndDoNotOutlastTheCommit) {
   const PreemptionCondition waits[] = {{.lacks_pods = true, .has_begun = true},
                                        {.is_recorded = false},
+                                       {.awaits_admission = true},
                                        {.is_active = false},
                                        {.has_changed_node = true},
                                        {.awaits_other_eviction = true}};
