@@ -208,6 +208,8 @@ std::vector<Input> Simulation::inputs() {
     inputs.emplace_back(PodsGone{id});
     end_grace(id);
   }
+  // A gang that has reached a deadline frees its nodes before any other gang starts at this time.
+  if (repairs_ != nullptr && repairs_->next_deadline() <= now_) inputs.append_range(reviews());
   if (has_outages_)
     outages_.advance(now_, inputs,
                      [&](Symbol host, bool down) { follow_host(host, down, inputs); });
