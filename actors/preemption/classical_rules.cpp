@@ -39,6 +39,8 @@ class ClassicalRules final : public Rules {
         return false;
       }
     }
+    // It ends in any case, also if its queue borrows nothing without the other victims.
+    if (candidate.evicting && contest().victims != config::Victims::kKueue) return true;
     const QuotaNode side = ledger().sides(demand().queue, holder.queue).second;
     for (QuotaNode at = holder.queue; borrows_contested(at); at = *ledger().parent(at)) {
       if (at == side) return true;

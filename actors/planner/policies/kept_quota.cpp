@@ -2,6 +2,7 @@
 #include "actors/planner/policies/kept_quota.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "actors/preemption/rules.h"
 
@@ -32,6 +33,64 @@ std::int64_t unused_gpus(const PlanContext& context, const PlanQueue& queue) {
       most = std::max(most, ledger.nominal(node, *column) - ledger.usage(node, *column));
   }
   return most;
+}
+
+/// The ledger already counts the promise.
+bool begins_to_borrow(const Ledger& ledger, QuotaNode queue, const Promise& promise,
+                      const QuotaUse& taken) {
+  QuotaUse before, after;
+  for (const PodSetAssignment& pods : promise.admission.pod_sets) {
+    for (const auto& [resource, flavor] : pods.flavors) {
+      const auto column = ledger.column(queue, flavor, resource);
+      if (!column) continue;
+      before[*column] = 0;
+      if (taken.contains(*column)) after[*column] = taken.at(*column);
+    }
+  }
+  return ledger.fits_nominal(queue, before) && !ledger.fits_nominal(queue, after);
+}
+
+bool awaits_other_queue(const PlanContext& context, std::span<const PreemptionState* const> states,
+                        const Promise& promise) {
+  for (const PreemptionState* state : states) {
+    for (const auto& [victim, preemptor] : state->evicting) {
+      const auto held = context.worlds->live().find(victim);
+      if (held != context.worlds->live().end() &&
+          held->second.admission->cluster_queue != promise.admission.cluster_queue &&
+          std::ranges::binary_search(promise.waits_for, held->second.workload->key()))
+        return true;
+    }
+  }
+  return false;
+}
+
+/// Returns a gang that waits for the victims of its reclaim, and that would borrow if `gang`
+/// started, or null. It must be able to reclaim again if its promise lapses.
+const Workload* reclaimer_of(const PlanContext& context, const PlanQueue& queue,
+                             const WindowItem& gang, const KeptQuota::Use& use) {
+  std::vector<const PreemptionState*> states;
+  for (const PreemptionState* each :
+       std::array<const PreemptionState*, 2>{context.preemptions, context.planned}) {
+    if (each != nullptr && !(each->promises.empty() && each->evicting.empty()))
+      states.push_back(each);
+  }
+  if (states.empty() || gang.in_repair || queue.is_kai || !queue.quota ||
+      context.options->profile.victims == config::Victims::kKueue)
+    return nullptr;
+  const Ledger& ledger = context.worlds->current().ledger();
+  const QuotaUse taken = use();
+  if (ledger.fits_nominal(*queue.quota, taken)) return nullptr;
+  for (const PreemptionState* state : states) {
+    for (const auto& [owner, promise] : state->promises | std::views::values) {
+      if (promise->admission.cluster_queue == queue.name && !promise->grows &&
+          owner->priority >= gang.workload->priority &&
+          !policy_allows(queue.preemption.within_queue, *owner, *gang.workload) &&
+          begins_to_borrow(ledger, *queue.quota, *promise, taken) &&
+          awaits_other_queue(context, states, *promise))
+        return owner.get();
+    }
+  }
+  return nullptr;
 }
 
 }  // namespace
@@ -90,6 +149,7 @@ void KeptQuota::note_start(const WindowItem& gang) {
 /// The patient gangs keep quota in their order, as long as it is enough for all of them.
 const Workload* KeptQuota::owner_of(const PlanContext& context, const PlanQueue& queue,
                                     const WindowItem& gang, const Use& use) const {
+  if (const Workload* reclaimer = reclaimer_of(context, queue, gang, use)) return reclaimer;
   // There, an owner behind this gang would never get its turn, and one before it blocks it anyway.
   if (queue.strategy == QueueStrategy::kStrictFifo) return nullptr;
   std::vector<const Owners*> earlier;

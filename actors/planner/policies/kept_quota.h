@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// KeptQuota: the nominal quota of one queue that its patient gangs need in order to reclaim. A
-// later gang of the queue that took it would make them borrowers, which may evict nobody.
+// KeptQuota: the nominal quota of one queue that its gangs need in order to reclaim, while they are
+// patient or wait for their victims. A later gang of the queue that took it would make them
+// borrowers, which may evict nobody.
 #pragma once
 
 #include <functional>
@@ -30,7 +31,7 @@ class KeptQuota {
                                           std::size_t at) const;
   /// The gang is admitted, or has a promise.
   void note_start(const WindowItem& gang);
-  /// Returns a patient gang whose quota the gang would take, or null.
+  /// Returns an earlier gang whose quota the gang would take, or null.
   const Workload* owner_of(const PlanContext& context, const PlanQueue& queue,
                            const WindowItem& gang, const Use& use) const;
 

@@ -144,20 +144,63 @@ TEST_F(Teams, AJobThatIsKeptFromTheQuotaReservesNoNodeOfTheOwner) {
 TEST_F(Teams, AReclaimIsNotUndoneForWhatASmallJobBorrowsWhileItsVictimsEnd) {
   add_rack("r", 6);
   own(5, 1);
+  server.patch("clusterqueues", "a",
+               {{"spec", {{"preemption", {{"withinClusterQueue", "Never"}}}}}});
   serve({"patient"});
   for (const char* name : {"one", "two", "three"}) start_job({name, 1, Way::kGate, "b"});
   run(600);
   controllers.delay_next_step(pod("two", 0), 80 * kSecond);
   controllers.delay_next_step(pod("three", 0), 75 * kSecond);
   start_job({"large", 5});
-  start_job({"small", 1});
   start_job({"four", 1, Way::kGate, "b"});
-  run(35);
+  run(45);
   ASSERT_THAT(says("large"), StartsWith("Waiting Preempting"));
+  start_job({.name = "small", .priority_class = "high"});
   workloads.finish_job("one");
   run(200);
   EXPECT_THAT(running("large"), SizeIs(5));
   EXPECT_THAT(events("small"), HasSubstr("Preempted"));
+}
+
+TEST_F(Teams, AnOwnerReclaimsAgainIfAPromisedNodeFailsWhileItsVictimsEnd) {
+  add_rack("r", 8);
+  own(5, 3);
+  serve();
+  for (const char* name : {"one", "two", "three", "four", "five", "six", "seven", "spare"})
+    start_job({name, 1, Way::kGate, "b"});
+  for (const char* name : {"four", "five", "six", "seven", "spare"})
+    controllers.delay_next_step(pod(name, 0), 15 * kSecond);
+  const std::string promised = node(pod("spare", 0));
+  server.put("jobs", job_manifest({"large", 5}));
+  server.put("jobs", job_manifest({"small", 1}));
+  run(5);
+  ASSERT_THAT(says("large"), StartsWith("Waiting Preempting"));
+  workloads.finish_job("one");
+  run(5);
+  EXPECT_THAT(says("small"), StartsWith("Waiting QuotaKept"));
+  controllers.drain(promised);
+  run(200);
+  EXPECT_THAT(running("large"), SizeIs(5));
+}
+
+TEST_F(Teams, AReclaimWaitsUntilTheAdmissionThatBorrowsIsWrittenOrRefused) {
+  add_rack("r", 3);
+  own(2, 1);
+  serve();
+  for (const int code : {429, 403}) {
+    const std::string number = std::to_string(code);
+    start_job({"old" + number, 1, Way::kGate, "b"}, on("r-0"));
+    refuse({"/gangs", "job-late" + number, "podSetAssignments"}, code);
+    server.put("jobs", job_manifest({"late" + number, 1, Way::kGate, "b"}));
+    run(1);
+    start_job({"owner" + number, 1}, on("r-0"));
+    EXPECT_THAT(running("old" + number), SizeIs(code == 429 ? 1 : 0));
+    network.intercept = nullptr;
+    run(90);
+    EXPECT_THAT(running("owner" + number), SizeIs(1));
+    for (const char* name : {"owner", "old", "late"}) workloads.finish_job(name + number);
+    run(60);
+  }
 }
 
 TEST_F(Teams, AnOwnerThatWouldBorrowCpusIsToldSo) {
