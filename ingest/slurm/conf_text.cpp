@@ -22,7 +22,7 @@ constexpr std::string_view kNodeKeys =
     "NodeName CPUs RealMemory Gres State Feature Features Sockets CoresPerSocket ThreadsPerCore "
     "Boards SocketsPerBoard Procs NodeHostname NodeAddr BcastAddr CoreSpecCount CpuBind "
     "CpuSpecList MemSpecLimit Parameters Port Reason RestrictedCoresPerGPU TmpDisk Topology "
-    "TRESWeights Weight GresConf SuspendTime";
+    "TRESWeights Weight GresConf SuspendTime MaxDrainedTres";
 
 std::string first_key(std::string_view line) {
   return lower_case(line.substr(0, line.find_first_of("= \t")));
@@ -77,7 +77,10 @@ class ConfReader {
         if (word.starts_with("Reason=") || word.starts_with("Comment=") ||
             word.starts_with("Extra="))
           break;
-        if (sign != std::string::npos)
+        if (word.starts_with("DrainedTRES=")) {  // Its reasons may have blanks.
+          const std::string_view rest = text_.trimmed().substr(text_.trimmed().find(word));
+          record.set({"DrainedTRES", std::string(rest.substr(sign + 1)), text_.number});
+        } else if (sign != std::string::npos)
           record.set({word.substr(0, sign), word.substr(sign + 1), text_.number});
       }
       Lines next = text_;

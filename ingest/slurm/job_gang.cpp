@@ -38,6 +38,11 @@ solver::GroupMaxDomains bound_for(const Layout& layout, std::int64_t nodes) {
   return {level.label, most};
 }
 
+Field segment_field(const Job& job) {
+  return {job.takes_default_segment ? "DefSegmentSize" : "--segment", std::to_string(job.segment),
+          0};
+}
+
 Binding in_blocks(Job& job, const Layout& layout, std::int64_t nodes) {
   const Layout::Level& base = layout.levels.back();
   Binding binding;
@@ -52,8 +57,7 @@ Binding in_blocks(Job& job, const Layout& layout, std::int64_t nodes) {
     const Layout::Level* level =
         job.segment <= base.size + base.spares ? &base : level_for(layout, job.segment);
     if (level == nullptr)
-      Field{"--segment", std::to_string(job.segment), 0}.refuse("no block size of topology " +
-                                                                layout.name + " is so large");
+      segment_field(job).refuse("no block size of topology " + layout.name + " is so large");
     const std::int64_t planned = divided_up(job.segment, base.size) * base.size;
     if (level != &base && bound_for(layout, job.segment).level)
       job.not_honoured.emplace_back("the fewest blocks or aggregates for each segment");
@@ -70,9 +74,8 @@ Binding in_blocks(Job& job, const Layout& layout, std::int64_t nodes) {
 Binding binding_of(Job& job, const Layout& layout, std::int64_t nodes) {
   if (job.segment > 0 && nodes > job.segment && nodes % job.segment != 0) {
     const std::int64_t fewer = nodes - nodes % job.segment;
-    Field{"--segment", std::to_string(job.segment), 0}.refuse(
-        "must divide the " + std::to_string(nodes) + " nodes: ask for " + std::to_string(fewer) +
-        " or " + std::to_string(fewer + job.segment));
+    segment_field(job).refuse("must divide the " + std::to_string(nodes) + " nodes: ask for " +
+                              std::to_string(fewer) + " or " + std::to_string(fewer + job.segment));
   }
   const bool tree = layout.kind == WrittenLayout::Kind::kTree;
   if (job.switches > 0 && !tree)

@@ -162,6 +162,7 @@ JobRules rules_in_force(const Site& site, const Partition& partition) {
     rules.max_memory_per_cpu = own.max_memory_per_cpu;
     rules.max_memory_per_node = own.max_memory_per_node;
   }
+  if (own.segment) rules.segment = own.segment;
   // The default is CR_Core_Memory. Under CR_CPU, Slurm ignores what a partition says.
   if (!rules.counted && site.settings["selecttype"].text.find("cons_") != std::string::npos)
     rules.counted = Consumables{true, true};

@@ -182,6 +182,9 @@ solver::PodSet JobWorkloads::pods_in(Job& job, const Pool& pool,
           {topology::AskedText(key), topology::TolerationOperator::kExists, {}, {}, {}});
   }
   job.exclusive_blocks = job.exclusive_blocks || pool.partition->exclusive_blocks;
+  if (job.takes_default_segment && pool.layout->kind != WrittenLayout::Kind::kTree &&
+      pool.layout->kind != WrittenLayout::Kind::kFlat)
+    job.segment = pool.rules.segment.value_or(0);
   sizes_.set_size(job, pool, std::ssize(listed), pods);
   site_.spend(job.nodelist,
               listed.size() * (pods.filter.required ? pods.filter.required->size() : 0));

@@ -136,6 +136,11 @@ void Machines::describe(const Machine& machine) const {
   } else if (own.labels.find(topology::hostname_label()) != machine.name) {
     own.labels.set(Symbol(kNameLabel), machine.name);
   }
+  if (const Amounts* drained = machine.made ? machine.get(&NodeFacts::drained) : nullptr) {
+    for (const auto& [resource, amount] : *drained)
+      own.allocatable.set(resource,
+                          std::max<std::int64_t>(0, own.allocatable.get(resource) - amount));
+  }
   own.allocatable.set(slots_resource(), kJobSlots);
   if (const NodeState* state = machine.get(&NodeFacts::state)) {
     own.ready = own.ready && !state->down;

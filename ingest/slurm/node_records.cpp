@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/slurm/node_records.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "ingest/fields/field_text.h"
@@ -69,6 +71,18 @@ void read_sizes(Site& site, const Record& record, NodeFacts& facts) {
   facts.weight = record["weight"].size(1);
 }
 
+/// Reads entries such as "gres/gpu(IDX:0,2-3)(reason)" and "mem(CNT:4096)(reason)".
+Amounts drained_amounts(const Site& site, const Field& list) {
+  static const RE2 kEntry(R"((?:^|,)(cpu|mem|gres/[^(),]+)\((IDX|CNT):([^()]*)\))");
+  Amounts all;
+  re2::StringPiece rest(list.text);
+  for (std::string name, form, value; RE2::FindAndConsume(&rest, kEntry, &name, &form, &value);) {
+    const std::string count = form == "CNT" ? value : std::to_string(cores_of(list.with(value), 1));
+    all.add(site.tres(list.with(name + "=" + count)));
+  }
+  return all;
+}
+
 void read_use(const Site& site, const Record& record, NodeFacts& facts) {
   if (!facts.used_cpus) facts.used_cpus = record["cpualloc alloccpus"].count();
   facts.used_memory = record["allocmem allocmemory"].size();
@@ -84,6 +98,13 @@ void read_use(const Site& site, const Record& record, NodeFacts& facts) {
   if (!state || (facts.source < Source::kSinfo && plain_key(state.text) == "unknown")) return;
   std::string unknown;
   facts.state = parse_state(state.text + "," + record["stateflags"].text, unknown);
+  if (record["drainedtres"]) facts.drained = drained_amounts(site, record["drainedtres"]);
+  if (facts.state->degraded && facts.drained.value_or(Amounts()).empty()) {
+    facts.state->drained = true;
+    site.warn("no job goes to " + folded(facts.hosts) +
+                  ", because only scontrol show node says what is drained on a degraded node",
+              site.at(state.line));
+  }
   if (!unknown.empty())
     site.warn("state " + ingest::in_quotes(unknown) + " is not known: no job goes to " +
                   folded(facts.hosts),
@@ -112,8 +133,9 @@ NodeState parse_state(std::string_view text, std::string& unknown) {
   state.drained = text.find_first_of("$@^%!") != std::string_view::npos;
   state.planned = text.find('-') != std::string_view::npos;
   state.asleep = text.find_first_of("~#") != std::string_view::npos;
+  state.degraded = text.contains('?');
   bool silent = text.find('*') != std::string_view::npos;
-  for (const std::string& written : split(text, "+,*~#!%$@^- ")) {
+  for (const std::string& written : split(text, "+,*~#!%$@^-? ")) {
     const std::string word = " " + plain_key(written) + " ";
     const auto is = [&](std::string_view words) {
       return words.find(word) != std::string_view::npos;
@@ -130,6 +152,8 @@ NodeState parse_state(std::string_view text, std::string& unknown) {
       silent = true;
     } else if (is(" power powereddown poweringup powerup powup ")) {
       state.asleep = true;  // Slurm wakes it for a job
+    } else if (is(" deg degraded ")) {
+      state.degraded = true;
     } else if (is(" plnd planned ")) {
       state.planned = true;
     } else if (!is(" idle mix mixed cloud dynamic dynamicnorm dynamicfuture external "
@@ -143,6 +167,20 @@ NodeState parse_state(std::string_view text, std::string& unknown) {
   }
   state.down = state.down || (silent && !state.asleep);
   return state;
+}
+
+Record node_record_of(reader::Value object) {
+  Record record(object);
+  std::vector<std::string> entries;
+  for (reader::Value each = object["drained_tres"].first(); each; each = each.next()) {
+    const Record one(each);
+    const std::string amount = one["index"]   ? "IDX:" + one["index"].text
+                               : one["count"] ? "CNT:" + one["count"].text
+                                              : "CNT:1";
+    entries.push_back(one["tresname"].text + "(" + amount + ")");
+  }
+  record.set({"drained_tres", joined(entries, ","), record["drainedtres"].line});
+  return record;
 }
 
 void read_nodes(Site& site, const Record& record, Source source) {

@@ -16,4 +16,7 @@ NodeState parse_state(std::string_view text, std::string& unknown);
 /// Nodes whose record has a fault take no jobs: nobody knows what runs there.
 void read_nodes(Site& site, const Record& record, NodeFacts::Source source);
 
+/// Takes a node of `scontrol show nodes --json`.
+Record node_record_of(reader::Value object);
+
 }  // namespace tessera::ingest::slurm

@@ -152,7 +152,8 @@ bool read_object_form(Site& site, const reader::Object& object) {
       (!any(in_list) && !any(has_list) && !has_list("partitions") && !root["topology"]))
     return false;
   site.attempt(line_of(root), [&] {
-    if (in_list("nodes")) return read_nodes(site, Record(root), NodeFacts::Source::kScontrol);
+    if (in_list("nodes"))
+      return read_nodes(site, node_record_of(root), NodeFacts::Source::kScontrol);
     if (in_list("jobs")) return read_queued_job(site, root);
     if (in_list("instances")) return read_instance(site, root);
     if (!in_list("sinfo"))

@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "ingest/fields/field_text.h"
+#include "topology/nodes/integer.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
 
@@ -32,11 +33,13 @@ const std::vector<SbatchOption>& sbatch_options() {
       "A,account= acctg-freq= D,chdir= comment= container= container-id= container-image= "
       "container-mounts= container-name= container-workdir= cpu-freq= e,error= export= "
       "export-file= get-user-env gid= gpu-bind= gpu-freq= ignore-pbs i,input= kill-on-invalid-dep= "
+      "kv= max-pids= relay-io= runtime= "
       "mail-type= mail-user= mem-bind= k,no-kill no-requeue oom-kill-step open-mode= o,output= "
       "parsable profile= propagate Q,quiet requeue signal= stepmgr test-only tres-bind= uid= "
       "v,verbose W,wait wait-all-nodes= wckey= wrap= use-min-nodes";
   constexpr std::string_view kChangeRun =
-      "deadline= m,distribution= network= nice power= priority= q,qos= resv-ports time-min=";
+      "deadline= m,distribution= mem-update= network= nice power= priority= q,qos= resv-ports "
+      "time-min=";
   constexpr std::string_view kDelayStart = "bb= bbf= b,begin= d,dependency= L,licenses= reboot";
   constexpr std::string_view kChangeNodes =
       "a,array= batch= cluster-constraint= M,clusters= contiguous S,core-spec= cores-per-socket= "
@@ -158,12 +161,19 @@ void divide_gpus(const Field& total, Job& job) {
   job.node_ranges.clear();
 }
 
+/// An option without a value can get one from its variable, which may turn it off.
+bool is_on(const Field& option) {
+  return option.given() && (option.text.empty() || lower_case(option.text) == "yes" ||
+                            topology::parse_integer(option.text).value_or(0) != 0);
+}
+
 void read_shape(const Record& options, Job& job) {
   const Field &switches = options["switches"], &exclusive = options["exclusive"];
   if (options["nodes"]) read_node_counts(options["nodes"], job);
-  job.segment = options["segment"].count(1).value_or(0);
-  job.spread = options["spreadsegments"].given();
-  job.consolidate = options["consolidatesegments"].given();
+  job.segment = options["segment"].count().value_or(0);
+  job.takes_default_segment = !options["segment"];
+  job.spread = is_on(options["spreadsegments"]);
+  job.consolidate = is_on(options["consolidatesegments"]);
   const std::size_t wait = switches.text.find('@');
   job.switches = switches.with(switches.text.substr(0, wait)).count().value_or(0);
   if (wait != std::string::npos && switches.with(switches.text.substr(wait + 1)).seconds())
@@ -223,12 +233,12 @@ void SbatchOptions::add_environment() {
   // Each entry is the name of a variable after SBATCH_, and its option if that is spelled
   // otherwise.
   constexpr std::string_view kVariables =
-      "ARRAY_INX=array BATCH CLUSTERS CONSTRAINT CORE_SPEC CPUS_PER_GPU DELAY_BOOT DISTRIBUTION "
-      "EXCLUSIVE GPUS GPUS_PER_NODE GPUS_PER_SOCKET GPUS_PER_TASK GRES GRES_FLAGS HINT JOB_NAME "
-      "MEM_PER_CPU MEM_PER_GPU MEM_PER_NODE=mem NETWORK OVERCOMMIT PARTITION QOS "
-      "REQ_SWITCH=switches RESERVATION SEGMENT_SIZE=segment SPREAD_JOB THREAD_SPEC "
-      "THREADS_PER_CORE "
-      "TIMELIMIT=time TRES_PER_TASK";
+      "ARRAY_INX=array BATCH CLUSTER_CONSTRAINT CLUSTERS CONSOLIDATE_SEGMENTS CONSTRAINT CORE_SPEC "
+      "CPUS_PER_GPU DELAY_BOOT DISTRIBUTION EXCLUSIVE GPUS GPUS_PER_NODE GPUS_PER_SOCKET "
+      "GPUS_PER_TASK GRES GRES_FLAGS HINT JOB_NAME MEM_PER_CPU MEM_PER_GPU MEM_PER_NODE=mem "
+      "NETWORK "
+      "OVERCOMMIT PARTITION QOS REQ_SWITCH=switches RESERVATION SEGMENT_SIZE=segment SPREAD_JOB "
+      "SPREAD_SEGMENTS THREAD_SPEC THREADS_PER_CORE TIMELIMIT=time TRES_PER_TASK";
   for (const std::string& entry : split(kVariables, " ")) {
     const std::vector<std::string> names = split(entry, "=");
     const std::string variable = "SBATCH_" + names[0];

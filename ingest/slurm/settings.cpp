@@ -58,7 +58,8 @@ constexpr DroppedSetting kDroppedOfPartition[] = {
 /// The other keys of a partition: they are honoured, or do not change where a job runs.
 constexpr std::string_view kPartitionKeys =
     "PartitionName Nodes CpuBind Default DefaultTime DefCpuPerGPU DefMemPerCPU DefMemPerGPU "
-    "DefMemPerNode DisableRootJobs ExclusiveTopo GraceTime Hidden MaxCPUsPerNode MaxMemPerCPU "
+    "DefMemPerNode DefSegmentSize DisableRootJobs ExclusiveTopo GraceTime Hidden MaxCPUsPerNode "
+    "MaxMemPerCPU "
     "MaxMemPerNode MaxNodes MaxTime MinNodes OverTimeLimit PowerDownOnIdle ResumeTimeout State "
     "SuspendTime SuspendTimeout Topology TRESBillingWeights";
 
@@ -103,6 +104,7 @@ void read_job_rules(const Record& record, JobRules& rules) {
     if (record[key].given())
       rules.*member = bound_of(record[key], member != &JobRules::cpus_per_gpu);
   }
+  if (record["defsegmentsize"]) rules.segment = record["defsegmentsize"].count();
   Consumables counts;
   bool says = false;
   for (const std::string& word : split(record["selecttypeparameters"].text, ",")) {
@@ -171,11 +173,11 @@ constexpr std::pair<const char*, const char*> kPartitionPaths[] = {
 bool is_cluster_setting(std::string_view key) {
   return is_among(key,
                   " slurmctldhost selecttype selecttypeparameters defcpupergpu defmempercpu "
-                  "defmempergpu defmempernode maxmempercpu maxmempernode ");
+                  "defmempergpu defmempernode defsegmentsize maxmempercpu maxmempernode ");
 }
 
 void read_cluster_settings(Site& site, const Record& record) {
-  read_job_rules(record, site.rules);
+  read_job_rules(with_job_defaults(record), site.rules);
   find_dropped(site, record, kDroppedOfCluster, "");
   for (const char* key : {"selecttype", "topologyplugin"}) {
     if (record[key]) site.settings.set(record[key]);

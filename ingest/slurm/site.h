@@ -42,7 +42,7 @@ struct Gres {
 struct NodeState {
   enum class Load : std::uint8_t { kIdle, kSome, kFull, kClosed };  // kClosed: whatever runs there
   Load load = Load::kIdle;
-  bool down = false, drained = false, planned = false, asleep = false;
+  bool down = false, drained = false, planned = false, asleep = false, degraded = false;
 };
 
 /// What one line says of each of its nodes. What it does not say is absent.
@@ -58,6 +58,7 @@ struct NodeFacts {
   std::optional<std::int64_t> cpus, cpus_per_core, memory, used_cpus, used_memory, weight;
   bool rough = false;  // "16+": the sizes are those of its smallest node
   std::optional<Gres> gres, used_gres;
+  std::optional<Amounts> drained;  // This much of a degraded node is out of service.
   std::optional<std::vector<std::string>> features;
   std::optional<NodeState> state;
 };
@@ -72,6 +73,7 @@ struct JobRules {
   std::int64_t cpus_per_gpu = 0, memory_per_cpu = 0, memory_per_gpu = 0, memory_per_node = 0;
   std::int64_t max_memory_per_cpu = 0, max_memory_per_node = 0;
   std::optional<Consumables> counted;
+  std::optional<std::int64_t> segment;  // With 0, a partition has none whatever the cluster says.
 };
 
 struct Partition {
@@ -121,6 +123,7 @@ struct Job {
   bool all_memory = false;  // --mem=0
   std::vector<std::string> gres_types;
   bool exclusive = false, exclusive_blocks = false, spread = false, consolidate = false;
+  bool takes_default_segment = false;  // Slurm has not seen it yet, and it has no --segment.
   Field constraint, nodelist, exclude;
   std::optional<std::int64_t> seconds;
   std::int64_t priority = 0;

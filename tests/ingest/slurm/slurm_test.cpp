@@ -348,6 +348,40 @@ TEST(SlurmTimes, AreReadInAllSixForms) {
     EXPECT_EQ(slurm::Field().with(text).seconds(), seconds) << text;
 }
 
+TEST(DegradedNodes, LoseOnlyWhatIsDrained) {
+  const std::string node = " CPUAlloc=0 CPUTot=8 RealMemory=1000 Gres=gpu:4 State=IDLE+DEGRADED";
+  const ingest::Loaded loaded = load_files(
+      {"NodeName=n1" + node +
+           "\n   DrainedTRES=gres/gpu(IDX:0,2-3)(ecc, twice),cpu(IDX:1)(no "
+           "reason),mem(CNT:100)(x)\n"
+           "NodeName=n2" +
+           node + "\n",
+       R"({"nodes": [{"name": "n3", "cpus": 8, "real_memory": 1000, "gres": "gpu:4", "state": ["IDLE", "DEGRADED"],
+                      "drained_tres": [{"tres_name": "gres/gpu", "index": "1"}]}]})"});
+  EXPECT_EQ(free_text(loaded), "n1 7/900/1; n2 drained; n3 8/1000/3");
+  EXPECT_THAT(said(loaded), HasSubstr("no job goes to n2"));
+}
+
+TEST(DefaultSegmentSize, ThatOfThePartitionGoesFirstAndZeroTurnsItOff) {
+  const auto slice = [](const std::string& options) {
+    const ingest::Loaded loaded =
+        load_files({"DefSegmentSize=2\nNodeName=n[1-8] CPUs=8\nBlockName=a "
+                    "Nodes=n[1-4]\nBlockName=b Nodes=n[5-8]\n"
+                    "BlockSizes=4\nPartitionName=p Nodes=ALL Default=YES\nPartitionName=q "
+                    "Nodes=ALL DefSegmentSize=3\n"
+                    "PartitionName=none Nodes=ALL DefSegmentSize=0\n",
+                    "#!/bin/sh\n#SBATCH -N 6 " + options + "\n"});
+    EXPECT_EQ(texts(loaded.errors) + texts(loaded.warnings), "");
+    const auto& layers = loaded.inventory.workloads.at(0).gang.pod_sets[0].topology.layers;
+    return layers.empty() ? 0 : layers[0].size;
+  };
+  EXPECT_EQ(slice("--runtime=oci"), 2);
+  EXPECT_EQ(slice("-p q"), 3);
+  EXPECT_EQ(slice("-p q --segment=1"), 1);
+  EXPECT_EQ(slice("-p none"), 0);
+  EXPECT_EQ(slice("--segment=0"), 0);
+}
+
 }  // namespace
 
 }  // namespace tessera::test
