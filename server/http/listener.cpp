@@ -160,7 +160,7 @@ class Listener::State {
     unsigned flags = MHD_USE_EPOLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME;
     if (Tls& tls = options_.tls; !tls.certificate.empty()) {
       static std::string versions =
-          "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1:-AES-128-CBC:-AES-256-CBC:-SHA1";
+          "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1:-AES-128-CBC:-AES-256-CBC:-SHA1:-RSA";
       flags |= MHD_USE_TLS;
       items.push_back({MHD_OPTION_HTTPS_PRIORITIES, 0, versions.data()});
       items.push_back({MHD_OPTION_HTTPS_MEM_CERT, 0, tls.certificate.data()});

@@ -25,8 +25,12 @@ struct Listeners : testing::Test, RunningServer {
 
   void serve_tls() {
     make_certificate("first");
-    configure(", tls: {certFile: " + scratch.path("first.crt") +
-                  ", keyFile: " + scratch.path("first.key") + "}",
+    serve_tls_with("first");
+  }
+
+  void serve_tls_with(const std::string& name) {
+    configure(", tls: {certFile: " + scratch.path(name + ".crt") +
+                  ", keyFile: " + scratch.path(name + ".key") + "}",
               "");
     ASSERT_TRUE(start()) << log;
   }
@@ -52,6 +56,17 @@ TEST_F(Listeners, OfferNoCbcCiphers) {
   serve_tls();
   EXPECT_EQ(shake_hands().exit, 0);
   EXPECT_NE(shake_hands("ECDHE-ECDSA-AES128-SHA:ECDHE-ECDSA-AES256-SHA384").exit, 0);
+}
+
+TEST_F(Listeners, OfferOnlyCiphersWithForwardSecrecy) {
+  ASSERT_EQ(
+      execute({"/usr/bin/openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj",
+               "/CN=rsa", "-keyout", scratch.path("rsa.key"), "-out", scratch.path("rsa.crt")})
+          .exit,
+      0);
+  serve_tls_with("rsa");
+  EXPECT_EQ(shake_hands("ECDHE-RSA-AES128-GCM-SHA256").exit, 0);
+  EXPECT_NE(shake_hands("AES128-GCM-SHA256").exit, 0);
 }
 
 TEST_F(Listeners, IdleConnectionsDoNotKeepAHealthCheckOut) {
