@@ -53,7 +53,7 @@ struct Profile {
   /// For so many nanoseconds after its arrival, a gang accepts only the fewest preferred domains.
   std::int64_t locality_wait = 0;
   BalancedPlacement balanced_placement = BalancedPlacement::kOff;
-  SliceRemainder slice_remainder = SliceRemainder::kReject;
+  SliceRemainder slice_remainder = SliceRemainder::kSmallerLast;
   bool preferred_affinity = true;
   DomainChoice tree_domains = DomainChoice::kCompact;
   topology::ElasticSlices elastic_slices = topology::ElasticSlices::kWhole;

@@ -4,7 +4,7 @@ tessera_library(tessera_reader FOLDERS reader LINK tessera_config)
 target_link_libraries(tessera_reader PRIVATE nlohmann_json::nlohmann_json PkgConfig::YAML ZLIB::ZLIB)
 
 tessera_library(tessera_ingest OPTIMIZE 2 LINK tessera_reader
-  FOLDERS fields+annotations+rules+objects+workloads drafts+kinds+kinds/declared+groups link+load devices COLD slurm tables)
+  FOLDERS fields+annotations+rules+objects+workloads drafts+kinds+kinds/declared+kinds/failures+groups link+load devices COLD slurm tables)
 target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::RE2 Boost::headers ${CSV_LIBRARY})
 
 # The registry calls register_NAME() of each other file NAME.cpp of kinds/.

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "topology/nodes/labels.h"
+#include "topology/nodes/node_filter.h"
 
 namespace tessera::core {
 
@@ -24,6 +24,8 @@ inline constexpr std::string_view kUsesKey = "@uses";
 inline constexpr std::string_view kAllNamespaces = "*";
 
 inline constexpr std::int64_t kWholeShare = 1'000'000'000;
+/// With this as its `min_domains`, a spread constraint allows each domain `max_skew` siblings.
+inline constexpr std::int64_t kUnreachedDomains = INT32_MAX;
 
 struct SiblingRule {
   enum class Kind : std::uint8_t {
@@ -42,9 +44,13 @@ struct SiblingRule {
   topology::Symbol level = {};  // This is a node label.
   std::vector<topology::LabelRequirement> selector = {};
   std::int64_t share = 0;  // It is a part of kWholeShare.
+  /// The share is of the siblings in the same domain of this level, or of all if it is empty.
+  topology::Symbol parent = {};
   // These four are the fields of a topology spread constraint.
   std::int64_t max_skew = 0, min_domains = 0;
   bool honors_affinity = true, honors_taints = false;
+  /// A spread constraint counts only on the nodes that pass this filter. It has no tolerations.
+  topology::NodeFilter nodes = {};
   /// With kRepelled, the term also selects the pods that have it.
   bool is_mutual = false;
   /// With kTogether, a gang without siblings prefers a domain with room for so many GPUs.

@@ -228,13 +228,16 @@ std::string rule_key(const SiblingRule& rule) {
         std::int64_t{rule.honors_taints}})
     key += std::to_string(number) + ",";
   for (const std::string& name : rule.pod_sets) key += name + ",";
-  return key;
+  return key + rule.parent.str() + "," + rule.nodes.key();
 }
 
 std::string rule_text(const SiblingRule& rule) {
   const std::string level = rule.level.str();
   if (rule.kind == SiblingRule::Kind::kShare)
     return "spreading over " + level + " with a share of " + share_text(rule.share);
+  if (rule.kind == RuleKind::kSkew && rule.min_domains == kUnreachedDomains)
+    return "the limit of " + std::to_string(rule.max_skew) + " for each " + level +
+           " that follows from a spread constraint";
   if (rule.kind == SiblingRule::Kind::kSkew)
     return "the spread constraint over " + level + " with maxSkew " + std::to_string(rule.max_skew);
   if (rule.avoids()) return "pod anti-affinity by " + level;

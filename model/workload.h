@@ -89,6 +89,8 @@ struct Workload {
   std::optional<bool> preemptible;
   /// In a KAI Queue: it evicts nobody until this long after its creation.
   std::int64_t preemption_delay = 0;
+  /// In a KAI Queue: it is not moved to make room for others.
+  bool is_unmovable = false;
   /// Its PriorityClass has `preemptionPolicy: Never`.
   bool never_preempts = false;
   /// It is a Workload of a queue that Kueue has delegated to Tessera.

@@ -401,6 +401,7 @@ void ClusterCache::follow_in_other_worlds(topology::NodeId node,
   for (UsageWatcher* each : watchers_) each->changed(follow);
   if (empty_) follow(*empty_);
   before.labels == now.labels ? label_domains_.forget_tests() : forget_domains();
+  siblings_.forget_taints();
   domain_levels_.clear();
   if (broken_ && is_healthy(before) != is_healthy(now)) {
     broken_->resize(state_.nodes.size());

@@ -52,24 +52,40 @@ std::int64_t DomainCounts::at(Symbol domain) const {
   return found != entries_.end() && found->first == domain ? found->second : 0;
 }
 
-const DomainCounts& Siblings::counts(const std::string& namespace_name, const SiblingRule& rule) {
+NodeOfHost EligibleNodes::among(const NodeOfHost& all) const {
+  return [this, &all](Symbol host) {
+    const topology::NodeRecord* node = all(host);
+    return node == nullptr || !test || test(*node) ? node : nullptr;
+  };
+}
+
+const DomainCounts& Siblings::counts(const std::string& namespace_name, const SiblingRule& rule,
+                                     const EligibleNodes& eligible) {
   const std::string scope = rule.namespaces.empty() ? namespace_name : "";
   if (new_tallies_left_ == 0) drop_unasked();
-  const auto [at, is_new] = tallies_[scope].try_emplace(counting_key(rule));
+  const auto [at, is_new] = tallies_[scope].try_emplace(counting_key(rule) + eligible.key);
   Tally& tally = at->second;
   tally.is_asked = true;
   if (!is_new) return tally.counts;
   --new_tallies_left_;
   tally.rule = rule;
+  tally.eligible = eligible;
+  follows_taints_ = follows_taints_ || rule.honors_taints;
   for (const auto& [id, gang] : gangs_) {
     if (reaches(rule, scope, gang.workload->namespace_name))
-      tally.counts.add(rule, *gang.workload, *gang.admission, node_of_, 1);
+      tally.counts.add(rule, *gang.workload, *gang.admission, eligible.among(node_of_), 1);
   }
   for (auto pod = pods_.lower_bound(PodName(scope, ""));
        pod != pods_.end() && (scope.empty() || (*pod)->namespace_name == scope); ++pod) {
     if (reaches(rule, scope, (*pod)->namespace_name)) count(**pod, 1, tally);
   }
   return tally.counts;
+}
+
+void Siblings::forget_taints() {
+  if (!std::exchange(follows_taints_, false)) return;
+  for (auto& [scope, own] : tallies_)
+    std::erase_if(own, [](const auto& each) { return each.second.rule.honors_taints; });
 }
 
 /// The rules of waiting gangs are asked for again and again, so they stay however many they are.
@@ -133,7 +149,7 @@ void Siblings::note(const Admitted& gang, int sign) {
   if (terms_) count_terms(reversed_terms(workload), sign);
   if (tallies_.empty()) return;
   for_each_tally(workload.namespace_name, [&](Tally& tally) {
-    tally.counts.add(tally.rule, workload, *gang.admission, node_of_, sign);
+    tally.counts.add(tally.rule, workload, *gang.admission, tally.eligible.among(node_of_), sign);
   });
 }
 
@@ -146,7 +162,7 @@ void Siblings::note(const PodRecord& pod, int sign) {
 void Siblings::count(const PodRecord& pod, int sign, Tally& tally) {
   if (!selects(tally.rule, pod)) return;
   const std::optional<Symbol> host = pod.node.symbol();
-  const topology::NodeRecord* node = host ? node_of_(*host) : nullptr;
+  const topology::NodeRecord* node = host ? tally.eligible.among(node_of_)(*host) : nullptr;
   const auto domain = node == nullptr ? std::nullopt : node->labels.find(tally.rule.level);
   if (!domain) return;
   if (tally.rule.kind == SiblingRule::Kind::kShare && !pod.workload.empty()) {

@@ -33,6 +33,15 @@ class DomainCounts {
   std::vector<Entry> entries_;
 };
 
+/// The nodes on which a spread constraint counts. Equal keys stand for equal tests.
+struct EligibleNodes {
+  std::string key;
+  std::function<bool(const topology::NodeRecord&)> test;  // If it is empty, all nodes pass.
+
+  /// The result does not know the other nodes. It refers to this and to `all`.
+  NodeOfHost among(const NodeOfHost& all) const;
+};
+
 class Siblings {
  public:
   using Gangs = std::unordered_map<GangId, Admitted>;
@@ -42,16 +51,20 @@ class Siblings {
       : gangs_(gangs), pods_(pods), node_of_(std::move(node_of)) {}
 
   /// The result is valid until the next call of any member.
-  const DomainCounts& counts(const std::string& namespace_name, const SiblingRule& rule);
+  const DomainCounts& counts(const std::string& namespace_name, const SiblingRule& rule,
+                             const EligibleNodes& eligible);
   /// Returns the reversed_terms() of all gangs and pods that may select the workload.
   std::vector<const SiblingRule*> terms_about(const Workload& workload);
   void note(const Admitted& gang, int sign);
   void note(const PodRecord& pod, int sign);
   void forget() { tallies_.clear(); }
+  /// The taints or the health of a node have changed.
+  void forget_taints();
 
  private:
   struct Tally {
     SiblingRule rule;
+    EligibleNodes eligible = {};
     DomainCounts counts = {};
     /// Under a rule of shares, the pods of one gang in one domain are one sibling.
     std::map<std::pair<std::string, std::uint32_t>, std::int64_t> pods_of_gang = {};
@@ -75,6 +88,7 @@ class Siblings {
   /// They are by namespace and rule. The rules that name their namespaces have an empty one.
   std::unordered_map<std::string, std::map<std::string, Tally>> tallies_;
   std::size_t new_tallies_left_ = 0;  // At 0, drop_unasked() is due.
+  bool follows_taints_ = false;       // Some tally may depend on them.
   std::optional<Terms> terms_;        // It exists from the first question on.
 };
 

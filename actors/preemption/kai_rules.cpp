@@ -97,7 +97,8 @@ class KaiRules final : public Rules {
       const bool evicting = contest().evicting->contains(holder.admitted.gang);
       // A search cannot count the locks of gangs that are off the books.
       if (!workload.is_preemptible() ||
-          (terms_.action == config::kConsolidate && (evicting || asks_for_locks(workload))))
+          (terms_.action == config::kConsolidate &&
+           (evicting || workload.is_unmovable || asks_for_locks(workload))))
         continue;
       const std::int64_t until = topology::saturating_add(holder.since, protection);
       if (protection > 0 && !contest().only_surplus && until > contest().now && !evicting) {

@@ -11,7 +11,7 @@ profiles:
     trees: Compact                  # Tightest | Loosest | FewestDomains | WholePrice | LowestId | Compact: for groups of a gang tree
   localityWait: 0s                  # how long a new gang accepts only the fewest domains of its preferred level
   balancedPlacement: Off            # Off | WhenFewer | Kueue: even shares over the chosen domains
-  sliceRemainder: Reject            # Reject | Kueue | SmallerLast: what happens if a slice size does not divide the pods
+  sliceRemainder: SmallerLast       # Reject | Kueue | SmallerLast: what happens if a slice size does not divide the pods
   elasticSlices: Whole              # Whole | Partial: how a slice beyond the minimum of a gang tree starts
   preferredAffinity: true           # true: preferred node affinity ranks domains
   leaderFilters: Own                # Own | Workers: which tolerations and selectors a leader obeys

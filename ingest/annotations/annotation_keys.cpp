@@ -119,7 +119,7 @@ std::string_view meant_key_of_kind(std::string_view key) {
     return {};
   for (const std::string_view each :
        {kJobSetExclusive, annotation::kLwsExclusive, annotation::kLwsSubgroupExclusive,
-        annotation::kLwsSubgroupType}) {
+        annotation::kLwsSubgroupType, annotation::kLwsComputeDomain}) {
     if (is_of_jobset == (each == kJobSetExclusive) && key != each &&
         !nearest(name_of(key), {std::string(name_of(each))}).empty())
       return each;

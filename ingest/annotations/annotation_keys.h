@@ -46,6 +46,12 @@ inline constexpr std::string_view kLwsExclusive = "leaderworkerset.sigs.k8s.io/e
 inline constexpr std::string_view kLwsSubgroupExclusive =
     "leaderworkerset.sigs.k8s.io/subgroup-exclusive-topology";
 /// On the leader pod of a LeaderWorkerSet with subgroups.
+inline constexpr std::string_view kLwsComputeDomain =
+    "leaderworkerset.sigs.k8s.io/auto-compute-domain";
+/// This is "true" on the leader of a group that has used up its restarts.
+inline constexpr std::string_view kLwsSpent =
+    "leaderworkerset.sigs.k8s.io/group-restart-budget-exhausted";
+inline constexpr std::string_view kSafeToDisrupt = "kai.scheduler/safe-to-disrupt";
 inline constexpr std::string_view kLwsSubgroupType =
     "leaderworkerset.sigs.k8s.io/subgroup-policy-type";
 /// A released pod reads its place in the gang from these.

@@ -32,6 +32,7 @@ constexpr std::string_view kKaiAnnotations[] = {
     "kai.scheduler/batch-min-member",
     "kai.scheduler/pod-index-label",
     "kai.scheduler/preemption-delay",
+    "kai.scheduler/safe-to-disrupt",
     "kai.scheduler/segment-size",
     "kai.scheduler/segment-topology-preferred-placement",
     "kai.scheduler/segment-topology-required-placement",

@@ -138,7 +138,7 @@ struct KaiTerms {
   std::string name;
   const ObjectHeader* owner = nullptr;
   const ObjectHeader* carries = nullptr;  // whose labels and annotations it gets; null: the gang's
-  std::string queue, priority_class, preemptibility, preemption_delay, staleness;
+  std::string queue, priority_class, preemptibility, preemption_delay, staleness, safe_to_disrupt;
   TextMap labels, annotations;  // from pods, besides those of the object
   const PodGroupObject* existing = nullptr;
   std::optional<std::string> node_pool;  // JobMarks describes this.

@@ -57,6 +57,8 @@ struct KindControl {
   Completions (*completions)(reader::Value object) = nullptr;
   /// Returns how many evicted pods the object survives.
   std::int64_t (*spare_failures)(reader::Value object) = nullptr;
+  /// It runs as a JobSet of the same name, whose failure policy says that.
+  bool runs_as_jobset = false;
   /// Returns the longest time, in nanoseconds, that its controller may now wait before it replaces
   /// a failed pod.
   std::int64_t (*backoff)(reader::Value object) = nullptr;

@@ -22,7 +22,7 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
     {"claimTemplate", "metadata{@metadata} spec{@claimSpec}"},
     {"container", R"(
           -args -command -env[@env] -envFrom[configMapRef{name optional} prefix secretRef{name
-          optional}] -image -imagePullPolicy -lifecycle{@lifecycle} -livenessProbe{@probe} +name
+          optional}] -hostCgroupNamespace -image -imagePullPolicy -lifecycle{@lifecycle} -livenessProbe{@probe} +name
           +ports[+containerPort +hostIP +hostPort -name +protocol] -readinessProbe{@probe}
           -resizePolicy[resourceName restartPolicy] *resources{@resources} +restartPolicy
           +restartPolicyRules[+action -exitCodes{operator values}]
@@ -48,7 +48,7 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
     {"httpGet", "host httpHeaders[name value] path port protocol scheme"},
     {"jobSpec", R"(
           +activeDeadlineSeconds -backoffLimit -backoffLimitPerIndex +completionMode +completions
-          +managedBy -manualSelector -maxFailedIndexes +parallelism -podFailurePolicy{rules[action
+          +managedBy -manualSelector -maxFailedIndexes +parallelism -podFailurePolicy{rules[action name
           onExitCodes{containerName operator values} onPodConditions[status type]]}
           -podReplacementPolicy *scheduling{@nativeTerms} !schedulingPolicy -selector{@selector}
           -successPolicy{rules[succeededCount succeededIndexes]} +suspend +template{@podTemplate}
@@ -60,6 +60,21 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
     {"keyToPath", "key mode path user"},
     {"lifecycle", "postStart{@lifecycleHandler} preStop{@lifecycleHandler} stopSignal"},
     {"lifecycleHandler", "exec{command} httpGet{@httpGet} sleep{seconds} tcpSocket{host port}"},
+    {"leaderWorkerSetSpec", R"(
+          groupIdentity -groupReplacementPolicy
+          leaderWorkerTemplate{
+            +leaderTemplate{@podTemplate} maxGroupRestarts -persistentVolumeClaimRetentionPolicy
+            -restartBackoff{baseSeconds capSeconds} -restartPolicy size
+            subGroupPolicy{subGroupPolicyType subGroupSize type} -volumeClaimTemplates
+            +workerTemplate{@podTemplate}}
+          networkConfig{subdomainPolicy} placementPolicy{subGroup{topology type} topology type}
+          -podTerminationPolicy replicas
+          rolloutStrategy{rollingUpdateConfiguration{maxSurge -maxUnavailable -partition} -type}
+          scheduling{
+            !disruptionMode{all single} schedulingConstraints{topology[key]}
+            !schedulingPolicy{basic gang{minGroupCount}}
+            replica{@nativeTerms leader{@nativeTerms} worker{@nativeTerms}}}
+          startupPolicy)"},
     {"metadata", R"(
           annotations=annotations clusterName creationTimestamp deletionGracePeriodSeconds deletionTimestamp
           finalizers generateName generation labels=labels managedFields[apiVersion fieldsType fieldsV1
@@ -93,7 +108,8 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
     {"podSecurityContext", R"(
           appArmorProfile{localhostProfile type} fsGroup fsGroupChangePolicy runAsGroup
           runAsNonRoot runAsUser seLinuxChangePolicy seLinuxOptions{@seLinux}
-          seccompProfile{localhostProfile type} supplementalGroups supplementalGroupsPolicy
+          seccompProfile{localhostProfile oci{baseProfile{localhostProfile type} ref} type}
+          supplementalGroups supplementalGroupsPolicy
           sysctls[name value] windowsOptions{@windows})"},
     {"podSpec", R"(
           -activeDeadlineSeconds *affinity{@affinity} -automountServiceAccountToken
@@ -102,15 +118,15 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
           -evictionResponders[name priority] -hostAliases[hostnames ip] -hostIPC +hostNetwork
           -hostPID +hostUsers -hostname -hostnameOverride -imagePullSecrets[name]
           +initContainers[@container] +nodeName +nodeSelector=labels -os{name} +overhead
-          +preemptionPolicy +priority +priorityClassName -readinessGates[conditionType]
+          -podNetwork +preemptionPolicy +priority +priorityClassName -readinessGates[conditionType]
           *resourceClaims[name resourceClaimName resourceClaimTemplateName source{resourceClaimName
           resourceClaimTemplateName}] *resources{@resources} -restartPolicy +runtimeClassName
           +schedulerName *schedulingGates[name] *schedulingGroup{podGroupName}
           -securityContext{@podSecurityContext} -serviceAccount -serviceAccountName
           -setHostnameAsFQDN -shareProcessNamespace -subdomain +terminationGracePeriodSeconds
           *tolerations[@toleration] !topologySpreadConstraints[labelSelector{@selector}
-          matchLabelKeys maxSkew minDomains nodeAffinityPolicy nodeTaintsPolicy topologyKey
-          whenUnsatisfiable] +volumes[@volume] *workloadRef{name podGroup podGroupReplicaKey})"},
+          matchLabelKeys maxSkew minDomains nodeAffinityPolicy nodeTaintsPolicy
+          tesseraNeedsKubeScheduler tesseraWrittenSpec topologyKey whenUnsatisfiable] +volumes[@volume] *workloadRef{name podGroup podGroupReplicaKey})"},
     {"podStatus", R"(
           allocatedResources conditions[lastProbeTime lastTransitionTime message
           observedGeneration reason status type] containerStatuses[@containerStatus]
@@ -122,7 +138,7 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
           podIPs[ip] qosClass reason resize resourceClaimStatuses[name resourceClaimName]
           resources{@resources} startTime volumeHealth[healthConditions[message reason status]
           lastTransitionTime name])"},
-    {"podTemplate", "metadata{@metadata} spec{@podSpec}"},
+    {"podTemplate", "+metadata{@metadata} +spec{@podSpec}"},
     {"podTerms", R"(
           preferredDuringSchedulingIgnoredDuringExecution[podAffinityTerm{@podTerm} weight]
           requiredDuringSchedulingIgnoredDuringExecution[@podTerm])"},
@@ -145,8 +161,8 @@ constexpr FieldTree::Groups::value_type kGroups[] = {
     {"seLinux", "level role type user"},
     {"securityContext", R"(
           allowPrivilegeEscalation appArmorProfile{localhostProfile type} capabilities{add drop}
-          privileged procMount readOnlyRootFilesystem runAsGroup runAsNonRoot runAsUser
-          seLinuxOptions{@seLinux} seccompProfile{localhostProfile type}
+          cgroupOptions{mountMode} privileged procMount readOnlyRootFilesystem runAsGroup runAsNonRoot runAsUser
+          seLinuxOptions{@seLinux} seccompProfile{localhostProfile oci{baseProfile{localhostProfile type} ref} type}
           windowsOptions{@windows})"},
     {"selector", "matchExpressions[@requirement] matchLabels=labels"},
     {"taint", "effect key timeAdded value"},

@@ -14,7 +14,7 @@ struct KindTable {
 
 constexpr std::string_view kKueueGroup = "kueue.x-k8s.io";
 
-// Kueue 0.19, v1beta1 and v1beta2 together.
+// Each table has the fields of all versions of its kind.
 const KindTable kTables[] = {
     {"", "Node", "@object spec{@nodeSpec} status{@nodeStatus}"},
     {"", "Pod", "@object spec{@podSpec} status{@podStatus}"},
@@ -37,8 +37,8 @@ const KindTable kTables[] = {
             +devices{
               -config
               +results[
-                +adminAccess +bindingConditions -bindingFailureConditions +consumedCapacity +device
-                +driver +pool +request -shareID -skipNodeOperations -tolerations]}}
+                +adminAccess +bindingConditions -bindingFailureConditions +consumedCapacity
+                -consumedCounters +device +driver +pool +request -shareID -skipNodeOperations -tolerations]}}
           -devices *reservedFor})"},
     {"resource.k8s.io", "ResourceClaimTemplate",
      "@object spec{metadata spec{@deviceClaim}} status"},
@@ -54,22 +54,23 @@ const KindTable kTables[] = {
     {"scheduling.k8s.io", "PriorityClass",
      "@object description globalDefault preemptionPolicy value status"},
     {kKueueGroup, "Workload", R"(@object
-        spec{
+        *spec{
           active maximumExecutionTimeSeconds
           podSets[
-            count minCount name template{@podTemplate}
+            count minCount name !partialPreemption{minRetainedCount} +template{@podTemplate}
             topologyRequest{
               podIndexLabel podSetGroupName podSetSliceRequiredTopology podSetSliceSize
               podsetSliceRequiredTopologyConstraints[size topology] preferred required
               subGroupCount subGroupIndexLabel unconstrained}]
-          preemptionGates[name] priority priorityClassName priorityClassRef{group kind name}
-          priorityClassSource queueName}
+          !preemptionGates[name] priority !priorityBoost priorityClassName
+          priorityClassRef{group kind name} priorityClassSource queueName
+          !waitForPodsReady{recoveryTimeoutSeconds timeoutSeconds}}
         status{
           accumulatedPastExecutionTimeSeconds accumulatedPastExexcutionTimeSeconds
           admission{
             clusterQueue
             podSetAssignments[
-              count delayedTopologyRequest flavors name resourceUsage
+              count delayedTopologyRequest flavors name partialPreemption resourceUsage
               topologyAssignment{
                 domains[count values] levels
                 slices[
@@ -83,14 +84,14 @@ const KindTable kTables[] = {
           preemptionGates[lastTransitionTime name position] reclaimablePods[count name]
           requeueState{count requeueAt} resourceRequests[name resources]
           schedulingStats{evictions[count reason underlyingCause]} unhealthyNodes[name]})"},
-    {kKueueGroup, "Topology", "@object spec{levels[nodeLabel]} status"},
+    {kKueueGroup, "Topology", "@object *spec{levels[nodeLabel]} status"},
     {kKueueGroup, "ResourceFlavor", R"(@object
-        spec{nodeLabels=labels nodeTaints[@taint] tolerations[@toleration] topologyName} status)"},
+        *spec{nodeLabels=labels nodeTaints[@taint] tolerations[@toleration] topologyName} status)"},
     {kKueueGroup, "ClusterQueue", R"(@object
-        spec{
+        *spec{
           admissionChecks admissionChecksStrategy{admissionChecks[name onFlavors]}
           admissionScope{admissionMode} cohort cohortName
-          concurrentAdmissionPolicy{migration{constraints{lastAcceptableFlavorName} mode}}
+          !concurrentAdmissionPolicy{migration{constraints{lastAcceptableFlavorName} mode}}
           fairSharing{weight} flavorFungibility{preference whenCanBorrow whenCanPreempt}
           namespaceSelector{@selector}
           preemption{
@@ -98,26 +99,26 @@ const KindTable kTables[] = {
             withinClusterQueue}
           queueingStrategy resourceGroups[@quotas] stopPolicy}
         status{
-          admittedWorkloads @conditions fairSharing{@share} flavorsReservation[@use]
+          admittedWorkloads @conditions @effectiveQuotas fairSharing{@share} flavorsReservation[@use]
           flavorsUsage[@use] pendingWorkloads
           pendingWorkloadsStatus{clusterQueuePendingWorkload[name namespace] lastChangeTime}
           reservingWorkloads})"},
     {kKueueGroup, "LocalQueue", R"(@object
-        spec{clusterQueue fairSharing{weight} stopPolicy}
+        *spec{clusterQueue fairSharing{weight} stopPolicy}
         status{
           admittedWorkloads @conditions fairSharing{@share} flavorUsage[@use]
           flavors[name nodeLabels nodeTaints[@taint] resources topology{levels name}]
           flavorsReservation[@use] flavorsUsage[@use] pendingWorkloads reservingWorkloads})"},
     {kKueueGroup, "Cohort", R"(@object
-        spec{fairSharing{weight} parent parentName resourceGroups[@quotas]}
-        status{fairSharing{@share}})"},
+        *spec{fairSharing{weight} parent parentName resourceGroups[@quotas]}
+        status{@conditions @effectiveQuotas fairSharing{@share}})"},
     {kKueueGroup, "AdmissionCheck", R"(@object
-        spec{controllerName parameters{apiGroup kind name} retryDelayMinutes}
+        *spec{controllerName parameters{apiGroup kind name} -retryDelayMinutes}
         status{@conditions})"},
     {kKueueGroup, "WorkloadPriorityClass", "@object description value status"},
-    {"kai.scheduler", "Topology", "@object spec{levels[alias nodeLabel]} status"},
+    {"kai.scheduler", "Topology", "@object *spec{levels[alias nodeLabel]} status"},
     {"scheduling.run.ai", "PodGroup", R"(@object
-        spec{
+        *spec{
           backoffLimit completions markUnschedulable minMember minSubGroup parallelism
           preemptibility preemptionDelay priorityClassName queue schedulingBackoff
           stalenessGracePeriod
@@ -128,8 +129,9 @@ const KindTable kTables[] = {
             subGroupSets[constraint{@kaiLevels} subGroups]}}
         status)"},
     {"scheduling.run.ai", "Queue", R"(@object
-        spec{
-          displayName parentQueue preemptMinRuntime priority reclaimMinRuntime
+        *spec{
+          !consolidationMinRuntime displayName parentQueue preemptMinRuntime priority
+          reclaimMinRuntime
           resources{cpu{@kaiQuota} gpu{@kaiQuota} memory{@kaiQuota}}}
         status)"},
 };
@@ -140,7 +142,8 @@ FieldTree::Groups all_groups() {
   groups.insert({
       {"device", R"(
           !allNodes +allowMultipleAllocations +attributes +bindingConditions
-          -bindingFailureConditions -bindsToNode +capacity *consumesCounters[counterSet counters]
+          -bindingFailureConditions -bindsToNode +capacity
+          *consumesCounters[!compatibilityGroups counterSet counters]
           !nodeAllocatableResources !nodeName !nodeSelector *taints[@taint])"},
       {"deviceClaim", R"(
           *devices{
@@ -150,8 +153,11 @@ FieldTree::Groups all_groups() {
               adminAccess exactly{adminAccess @deviceRequest} !firstAvailable[name @deviceRequest]
               name @deviceRequest]})"},
       {"deviceRequest", R"(
-          allocationMode capacity{requests} count deviceClassName selectors[cel{expression}]
-          !tolerations[@toleration])"},
+          allocationMode capacity{requests} count !derivedAttributes[expression name]
+          deviceClassName selectors[cel{expression}] !tolerations[@toleration])"},
+      {"effectiveQuotas",
+       "effectiveQuotas{expirationTime orchestratorRef{apiGroup kind name} "
+       "resourceGroups[@quotas]}"},
       {"kaiLevels", "preferredTopologyLevel requiredTopologyLevel topology"},
       {"kaiQuota", "limit overQuotaWeight quota"},
       {"quotas", R"(

@@ -95,7 +95,8 @@ class FieldTree::Parser {
       field.keys = take_name() == "labels" ? Keys::kLabels : Keys::kAnnotations;
     } else if (field.list || take('{')) {
       auto below = std::make_unique<FieldTree>();
-      below->is_strict_ = tree.is_strict_ || field.use == Use::kHonoredWhole;
+      below->is_strict_ =
+          field.use == Use::kHonoredWhole || (tree.is_strict_ && field.use == Use::kWarned);
       read(*below, field.list ? ']' : '}', field.use);
       field.below = std::move(below);
     }
@@ -128,6 +129,11 @@ FieldTree FieldTree::parse(std::string_view text, const Groups& groups) {
   return tree;
 }
 
+const FieldTree::Field* FieldTree::find(std::string_view name) const {
+  const std::size_t position = position_of(fields_, name);
+  return position == fields_.size() ? nullptr : &fields_[position];
+}
+
 std::vector<std::string> FieldTree::names() const {
   std::vector<std::string> names;
   for (const Field& field : fields_) names.emplace_back(field.name);
@@ -148,10 +154,12 @@ struct FieldCheck::Step {
   }
 };
 
-void FieldCheck::check(const FieldTree* tree, const ObjectHeader& header, Value root) {
-  if (tree == nullptr) return;
-  const Object object{header, static_cast<bool>(root["metadata"]["resourceVersion"])};
-  check_map(object, *tree, root, nullptr);
+std::vector<UnknownText> FieldCheck::check(const FieldTree* tree, const ObjectHeader& header,
+                                           Value root) {
+  std::vector<UnknownText> texts;
+  const Object object{header, static_cast<bool>(root["metadata"]["resourceVersion"]), texts};
+  if (tree != nullptr) check_map(object, *tree, root, nullptr);
+  return texts;
 }
 
 void FieldCheck::check_map(const Object& object, const FieldTree& tree, Value map,
@@ -237,16 +245,26 @@ void FieldCheck::tell_names(const Object& object, Value at, const Step* path,
   }
 }
 
+void FieldCheck::note_texts(const Object& object, Value at, const std::string& field) const {
+  constexpr std::size_t kMostTexts = 64;
+  for (Value each = at.first(); each; each = each.next()) note_texts(object, each, field);
+  if (at.is(Type::kString) && is_label_key(at.text()) && object.unknown_texts.size() < kMostTexts)
+    object.unknown_texts.push_back(
+        {std::string(at.text()), context_.where(object.header, at, field)});
+}
+
 void FieldCheck::tell(const Object& object, const FieldTree& tree, Value map, Value at,
                       const Step* path) {
+  if (const std::string field = path->text(true); field.starts_with("spec."))
+    note_texts(object, at, field);
   const std::string near = nearest(at.key(), tree.names());
   if (near.empty() && object.from_server && !tree.is_strict()) return;
   ++findings_;
   // A key beside the right one is a newer field. The status is no part of a request.
-  const bool loses_request =
-      !near.empty() && !map[near] && !object.from_server && object.header.role == Role::kRequest &&
-      !path->text(false).starts_with("status") &&
-      tree.fields()[position_of(tree.fields(), near)].use != FieldTree::Use::kWithoutEffect;
+  const bool loses_request = !near.empty() && !map[near] && !object.from_server &&
+                             object.header.role == Role::kRequest &&
+                             !path->text(false).starts_with("status") &&
+                             tree.find(near)->use != FieldTree::Use::kWithoutEffect;
   if (loses_request) return context_.error(object.header, at, path->text(true), unknown_key(near));
   std::int64_t& told = told_[object.header.kind + " " + path->text(false)];
   if (++told > kObjectsNamed) return;

@@ -53,6 +53,8 @@ class FieldTree {
   static FieldTree parse(std::string_view text, const Groups& groups);
 
   const std::vector<Field>& fields() const { return fields_; }  // by name
+  /// Returns null for an unknown name.
+  const Field* find(std::string_view name) const;
   std::vector<std::string> names() const;
   /// Returns true for the fields below one that is honored as a whole.
   bool is_strict() const { return is_strict_; }
@@ -73,8 +75,9 @@ class FieldCheck {
   /// resourceVersion) a field outside strict trees counts only if a known name is near, since the
   /// server knows newer fields than the tree; names and status are not looked at, since the server
   /// has made them. Without a tree nothing is judged. In a request, a misspelled field
-  /// that can change the answer is an error.
-  void check(const FieldTree* tree, const ObjectHeader& header, reader::Value root);
+  /// that can change the answer is an error. The result is for ObjectHeader::unknown_texts.
+  std::vector<UnknownText> check(const FieldTree* tree, const ObjectHeader& header,
+                                 reader::Value root);
 
   /// Counts what was not told: of each field only the first objects are named.
   void finish();
@@ -86,6 +89,7 @@ class FieldCheck {
   struct Object {
     const ObjectHeader& header;
     bool from_server = false;
+    std::vector<UnknownText>& unknown_texts;
   };
 
   void check_map(const Object& object, const FieldTree& tree, reader::Value map, const Step* path);
@@ -95,6 +99,7 @@ class FieldCheck {
                   const Step* path);
   void tell_names(const Object& object, reader::Value at, const Step* path,
                   const std::vector<std::string>& faults, std::string_view name);
+  void note_texts(const Object& object, reader::Value at, const std::string& field) const;
   void tell(const Object& object, const FieldTree& tree, reader::Value map, reader::Value at,
             const Step* path);
 

@@ -30,6 +30,12 @@ inline GroupVersion split_api_version(std::string_view api_version) {
   return {api_version.substr(0, slash), api_version.substr(slash + 1)};
 }
 
+/// A text in an unknown field under `spec` that could be a topology level.
+struct UnknownText {
+  std::string text;
+  Where where;
+};
+
 /// The parts of metadata that every kind shares.
 struct ObjectHeader {
   std::string api_version;  // "kueue.x-k8s.io/v1beta2"
@@ -52,6 +58,7 @@ struct ObjectHeader {
   Role role = Role::kState;
   Where where;
   std::int64_t number = 0;  // among the objects of the input
+  std::vector<UnknownText> unknown_texts;
 
   /// Empty if absent.
   std::string_view label(std::string_view key) const {

@@ -205,6 +205,7 @@ void set_queue_and_class(const GangDraft& gang, core::Workload& workload) {
   if (kai && !gang.kai.preemptibility.empty())
     workload.preemptible = gang.kai.preemptibility == "preemptible";
   if (kai) workload.preemption_delay = config::go_duration(gang.kai.preemption_delay);
+  workload.is_unmovable = kai && gang.kai.safe_to_disrupt == "false";
   workload.queue_is_kai = !workload.queue.empty();
   if (workload.queue.empty()) workload.queue = gang.queue;
 }

@@ -2,6 +2,7 @@
 #include "ingest/groups/kai_terms.h"
 
 #include "config/duration.h"
+#include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/field_text.h"
 #include "topology/text/wording.h"
 
@@ -56,6 +57,9 @@ class TermReader {
         [](const std::string& text) { return text == "preemptible" || text == "non-preemptible"; });
     terms.preemption_delay = first_valid(along_chain("kai.scheduler/preemption-delay", false),
                                          "a duration such as 30s", config::is_go_duration);
+    terms.safe_to_disrupt =
+        first_valid(along_chain(annotation::kSafeToDisrupt, false), "true or false",
+                    [](const std::string& text) { return text == "true" || text == "false"; });
     terms.staleness =
         first_valid(along_chain("kai.scheduler/staleness-grace-period", false),
                     "a duration such as 60s, or -1s for never", [](std::string_view text) {

@@ -4,12 +4,14 @@
 #include <algorithm>
 #include <set>
 
+#include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/required_levels.h"
 #include "ingest/drafts/constraints.h"
 #include "ingest/drafts/tree_annotations.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/groups/controllers.h"
 #include "ingest/kinds/registry.h"
+#include "topology/derive.h"
 
 namespace tessera::ingest {
 namespace {
@@ -84,6 +86,43 @@ void add_levels_of_templates(const Cursor& at, Reading& in, std::vector<WrittenL
   }
 }
 
+/// A newer version of the object's controller may require that level.
+std::vector<Error> levels_in_unknown_fields(const core::Inventory& inventory,
+                                            const ObjectHeader& header) {
+  for (const auto& [text, where] : header.unknown_texts) {
+    const bool is_level =
+        inventory.topologies.empty()
+            ? !topology::default_alias(text).empty()
+            : std::ranges::any_of(inventory.topologies, [&](const topology::TopologySpec& each) {
+                return each.find_level(text).has_value();
+              });
+    if (is_level)
+      return {{ErrorCode::kInvalidInput,
+               "Unsupported value: " + in_quotes(text) +
+                   " is a topology level, and this version of Tessera does not know the field: "
+                   "upgrade Tessera, or require the level with the annotation " +
+                   std::string(annotation::kRequired),
+               where}};
+  }
+  return {};
+}
+
+/// A ResourceInterface may not read the fields in which LeaderWorkerSet and Kubernetes require a
+/// level.
+void add_levels_of_fields(const Cursor& at, std::vector<WrittenLevel>& found, Reading& in) {
+  if (at.value["type"].text() == "ExclusiveTopology" && !at["topology"].scalar().empty())
+    found.push_back({at["topology"], LevelScope::kAllPods});
+  if (const Cursor keys = at["schedulingConstraints"]["topology"]; keys.value.first()["key"])
+    found.push_back({in.at(keys.value.first(), item(keys.path, 0))["key"], LevelScope::kAllPods});
+  std::size_t position = 0;
+  for (reader::Value each = at.value.first(); each; each = each.next(), ++position) {
+    if (each.size() == 0 || each["containers"]) continue;
+    const bool is_item = at.value.is(reader::Type::kSequence);
+    add_levels_of_fields(is_item ? in.at(each, item(at.path, position)) : at[each.key()], found,
+                         in);
+  }
+}
+
 /// Returns the object that has the templates of a TrainJob, or null.
 const JobObject* runtime_of(const Reading& in) {
   const reader::Value named = in.root.value["spec"]["runtimeRef"];
@@ -111,6 +150,7 @@ class LevelAudit {
       const bool is_one_pod = gang.subject->kind == "Pod" && gang.members.size() == 1;
       gang.unmet_levels = is_one_pod ? unmet_by_lone_pod(gang) : shared;
       if (!is_one_pod && shared.empty()) gang.unmet_levels = unmet_by_members(gang);
+      gang.unmet_levels.append_range(levels_in_unknown_fields(inventory_, *gang.subject));
     }
   }
 
@@ -128,6 +168,7 @@ class LevelAudit {
     add_written_levels(in_.root["metadata"], in_, written);
     const std::size_t of_object = written.size();
     add_levels_of_templates(in_.root["spec"], in_, written);
+    if (in_.gangs[0].declared) add_levels_of_fields(in_.root["spec"], written, in_);
     if (const JobObject* runtime = runtime_of(in_))
       add_levels_of_templates(in_.at(runtime->root()["spec"], "spec.runtimeRef"), in_, written);
     std::vector<Error> unmet;
@@ -204,7 +245,8 @@ void find_unmet_levels(Reading& in) {
 std::vector<Error> unmet_levels(const ReadContext& context, const ObjectHeader& header,
                                 const solver::Gang& gang) {
   const std::string_view key = required_level_key(header.annotations);
-  if (key.empty()) return {};
+  std::vector<Error> unknown = levels_in_unknown_fields(context.inventory, header);
+  if (key.empty() || !unknown.empty()) return unknown;
   HeldLevels held;
   for (const solver::PodSet& pods : gang.pod_sets) held.add(pods.topology);
   for (const solver::GangGroup& group : gang.groups) {

@@ -59,12 +59,17 @@ bool is_volcano_gang(Reading& in, reader::Value metadata, std::int64_t made) {
 
 /// A gang for each pod, and for each replica that has no pod yet.
 void read_replicas(Reading& in) {
-  const Cursor spec = in.root.map("spec");
+  const Cursor spec = in.root.map("spec"), scheduling = spec.map("scheduling");
   const std::int64_t replicas = spec.count("replicas").value_or(1);
   std::int64_t made = std::ssize(in.pods);
   if (!in.input.everything)
     made = std::max(made, in.root.value["status"]["replicas"].integer().value_or(0));
-  const bool together = in.wrapped || (in.kai() && in.kind->kind == "ReplicaSet") ||
+  const bool is_group = scheduling["schedulingPolicy"]["gang"] ||
+                        scheduling["schedulingConstraints"].value.size() > 0;
+  // Its controller makes a PodGroup, which is then the gang.
+  if (is_group && in.pods.empty() && (made > 0 || in.context.expects_pods)) return;
+  if (is_group) in.native_groups.push_back({scheduling, {}});
+  const bool together = in.wrapped || is_group || (in.kai() && in.kind->kind == "ReplicaSet") ||
                         is_volcano_gang(in, spec.value["template"]["metadata"], made);
   if (!together) {
     for (const PodObject* pod : in.pods) add_pod_gang(in, *pod);
@@ -140,7 +145,7 @@ void register_apps(WorkloadKinds& kinds) {
                    .versions = {"v1"},
                    .fields = R"(@object status spec{
         minReadySeconds paused progressDeadlineSeconds replicas revisionHistoryLimit
-        selector{@selector} strategy template{@podTemplate}})",
+        *scheduling{@nativeTerms} selector{@selector} strategy template{@podTemplate}})",
                    .owns = Owns::kPods,
                    .read = read_replicas,
                    .named_by = deployment_of_labels,

@@ -222,6 +222,7 @@ class CliqueSetReader {
   CliqueSetReader(Reading& in, const Cursor& set)
       : in_(in), set_(set), pods_(in.pods_by(kPodGangLabel)) {
     levels_ = constraint(set, nullptr);
+    note_shared_claims(set);
     cliques_.role_label = kCliqueLabel;
     for (const Cursor& clique : set.list("cliques")) read_clique(clique);
     if (written_.empty()) set["cliques"].invalid("needs a clique");
@@ -302,9 +303,16 @@ class CliqueSetReader {
     return constraint_of(in_, name, levels[0], levels[1]);
   }
 
+  /// Grove adds these claims to the pods, where they count once the pods exist.
+  void note_shared_claims(const Cursor& of) {
+    if (of.value["resourceSharing"].size() > 0)
+      in_.not_honoured.push_back(of["resourceSharing"].path);
+  }
+
   void read_clique(const Cursor& clique) {
     const std::string name = clique.text("name");
     const Cursor spec = clique.map("spec"), pod = spec.map("podSpec");
+    note_shared_claims(clique);
     if (name.empty()) clique["name"].invalid("a clique needs a name");
     if (std::find(names_.begin(), names_.end(), name) != names_.end())
       clique["name"].refuse("Duplicate value: " + ingest::in_quotes(name));
@@ -326,6 +334,7 @@ class CliqueSetReader {
         at.text("name"), replicas,
         checked_minimum(at["minAvailable"], at.count("minAvailable").value_or(1), replicas),
         constraint(at, &set_)};
+    note_shared_claims(at);
     for (const ScalingGroup& other : groups_) {
       if (other.name == group.name)
         at["name"].refuse("Duplicate value: " + ingest::in_quotes(group.name));
@@ -487,22 +496,26 @@ void read_clique_set(Reading& in) {
 }  // namespace
 
 void register_grove(WorkloadKinds& kinds) {
-  for (const char* kind : {"PodCliqueSet", "PodGangSet"}) {
+  using Versions = std::vector<std::string_view>;
+  for (const std::string_view kind : {"PodCliqueSet", "PodGangSet"}) {
     kinds.push_back(
         {.group = "grove.io",
          .kind = kind,
-         .versions = {"v1alpha1"},
-         .fields = R"(@object status spec{replicas replicaSpreadConstraints updateStrategy template{
-          cliqueStartupType headlessServiceConfig priorityClassName resourceClaimTemplates
-          resourceSharing schedulingPolicyConfig terminationDelay
-          topologyConstraint{pack{preferred required} packDomain topologyName}
-          cliques[
-            annotations=annotations labels=labels name resourceSharing
-            spec{autoScalingConfig minAvailable podSpec{@podSpec} replicas roleName startsAfter}
-            topologyConstraint{pack{preferred required} packDomain topologyName}]
-          podCliqueScalingGroups[
-            annotations cliqueNames minAvailable name replicas resourceSharing scaleConfig
-            topologyConstraint{pack{preferred required} packDomain topologyName}]}})",
+         .versions = kind == "PodGangSet" ? Versions{"v1alpha1"} : Versions{"v1alpha1", "v1beta1"},
+         .fields = R"(@object status *spec{
+          replicas -replicaSpreadConstraints -revisionHistoryLimit -updateStrategy
+          template{
+            -cliqueStartupType -headlessServiceConfig priorityClassName -resourceClaimTemplates
+            !resourceSharing -schedulingPolicyConfig -terminationDelay
+            topologyConstraint{pack{preferred required} packDomain topologyName}
+            cliques[
+              annotations=annotations labels=labels name !resourceSharing -rollingUpdate
+              spec{
+                -autoScalingConfig minAvailable +podSpec{@podSpec} replicas -roleName -startsAfter}
+              topologyConstraint{pack{preferred required} packDomain topologyName}]
+            podCliqueScalingGroups[
+              annotations cliqueNames minAvailable name replicas !resourceSharing -rollingUpdate
+              -scaleConfig topologyConstraint{pack{preferred required} packDomain topologyName}]}})",
          .read = read_clique_set,
          .named_by =
              [](const ObjectHeader& below) {
@@ -516,20 +529,31 @@ void register_grove(WorkloadKinds& kinds) {
       {.group = "scheduler.grove.io",
        .kind = "PodGang",
        .versions = {"v1alpha1"},
+       .fields = R"(@object status *spec{
+          podgroups[
+            minReplicas name podReferences[name namespace]
+            topologyConstraint{packConstraint{preferred required}}]
+          priorityClassName -reuseReservationRef
+          topologyConstraint{packConstraint{preferred required}}
+          topologyConstraintGroupConfigs[
+            name podGroupNames topologyConstraint{packConstraint{preferred required}}]})",
        .owns = Owns::kMembers,
        .read = read_pod_gang,
        .named_by =
            [](const ObjectHeader& below) {
              return below.kind == "Pod" ? below.label(kPodGangLabel) : "";
            },
-       .control = {.gate_advice = "Grove removes the gate, so turn on admissionPolicies.addGate, "
-                                  "or set both kubernetes.schedulerName "
-                                  "and the schedulerName of each clique to kai-scheduler"}});
+       .control = {.gate_advice = "add the gate to the podSpec of each clique. Grove before 0.2.2 "
+                                  "removes it, so there turn on admissionPolicies.addGate"}});
   for (const char* kind : {"PodClique", "PodCliqueScalingGroup"})
     kinds.push_back({.group = "grove.io", .kind = kind, .read = [](Reading&) {}});
   for (const char* kind : {"ClusterTopologyBinding", "ClusterTopology"})
     kinds.push_back(
-        {.group = "grove.io", .kind = kind, .namespaced = false, .owns = Owns::kNothing});
+        {.group = "grove.io",
+         .kind = kind,
+         .fields = "@object status *spec{levels[domain key] -schedulerTopologyBindings}",
+         .namespaced = false,
+         .owns = Owns::kNothing});
 }
 
 }  // namespace tessera::ingest

@@ -12,6 +12,7 @@
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
+#include "ingest/kinds/failures/jobset_restarts.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest {
@@ -21,27 +22,29 @@ constexpr const char* kJobSetLabel = "jobset.sigs.k8s.io/jobset-name";
 constexpr const char* kReplicatedJobLabel = "jobset.sigs.k8s.io/replicatedjob-name";
 
 constexpr std::string_view kJobSetFields = R"(@object
-    spec{
-      coordinator{jobIndex podIndex replicatedJob}
+    *spec{
+      activeDeadlineSeconds -coordinator{jobIndex podIndex replicatedJob}
       failurePolicy{
-        maxRestarts restartStrategy
-        rules[action name onJobFailureMessagePatterns onJobFailureReasons targetReplicatedJobs]}
-      managedBy network{enableDNSHostnames publishNotReadyAddresses subdomain}
+        maxRestarts -restartPolicy -restartStrategy
+        rules[action -name onJobFailureMessagePatterns onJobFailureReasons targetReplicatedJobs]}
+      managedBy -network{enableDNSHostnames publishNotReadyAddresses subdomain}
       replicatedJobs[
-        dependsOn[name status] groupName name replicas template{metadata{@metadata} spec{@jobSpec}}
-        network{enableDNSHostnames publishNotReadyAddresses subdomain}]
-      *scheduling{
+        dependsOn[name status] -groupName name replicas
+        template{+metadata{@metadata} +spec{@jobSpec}}
+        -network{enableDNSHostnames publishNotReadyAddresses subdomain}]
+      scheduling{
         @nativeTerms replicatedJobs[job{@nativeTerms} targetReplicatedJobs @nativeTerms]}
-      startupPolicy{startupPolicyOrder} successPolicy{operator targetReplicatedJobs}
-      suspend ttlSecondsAfterFinished
+      startupPolicy{startupPolicyOrder} -successPolicy{operator targetReplicatedJobs}
+      suspend -ttlSecondsAfterFinished
       volumeClaimPolicies[
-        retentionPolicy{whenDeleted}
-        templates[apiVersion kind metadata{@metadata} spec{@claimSpec} status]]}
+        -retentionPolicy{whenDeleted}
+        -templates[apiVersion kind metadata{@metadata} spec{@claimSpec} status]]}
     status{
-      @conditions currentInPlaceRestartAttempt previousInPlaceRestartAttempt
+      @conditions currentInPlaceRestartAttempt executionAttempts previousInPlaceRestartAttempt
       replicatedJobsStatus[
-        active failed jobRestarts jobRestartsCountTowardsMax name ready succeeded suspended]
-      restarts restartsCountTowardsMax terminalState})";
+        active complete failed jobRestarts jobRestartsCountTowardsMax name ready succeeded
+        suspended]
+      restarts restartsCountTowardsMax startTime terminalState})";
 
 void add_child_jobs(Reading& in, const ReplicatedJob& job, PodRole& role, GroupDraft& group) {
   const Cursor own = job.metadata.annotation(annotation::kJobSetExclusive);
@@ -152,9 +155,9 @@ void read_jobset(Reading& in) {
 
 JobProgress jobset_progress(reader::Value status) {
   JobProgress progress;
-  progress.finished = condition_is_true(status, "Completed") ||
-                      condition_is_true(status, "Failed") ||
-                      !status["terminalState"].text().empty();
+  progress.finished =
+      condition_is_true(status, "Completed") || condition_is_true(status, "Complete") ||
+      condition_is_true(status, "Failed") || !status["terminalState"].text().empty();
   progress.failed =
       condition_is_true(status, "Failed") || status["terminalState"].text() == "Failed";
   for (reader::Value v = status["replicatedJobsStatus"].first(); v; v = v.next()) {
@@ -163,25 +166,7 @@ JobProgress jobset_progress(reader::Value status) {
   return progress;
 }
 
-/// An evicted pod costs at most one restart. To be safe, this counts the restarts that a rule
-/// ignores, and assumes that a rule which fails the JobSet would match.
-std::int64_t spare_restarts(reader::Value jobset) {
-  const reader::Value policy = jobset["spec"]["failurePolicy"], status = jobset["status"];
-  for (reader::Value rule = policy["rules"].first(); rule; rule = rule.next()) {
-    if (rule["action"].text() == "FailJobSet") return 0;
-  }
-  const auto count = [](reader::Value number) {
-    return std::clamp<std::int64_t>(number.integer().value_or(0), 0, INT32_MAX);
-  };
-  std::int64_t used = count(status["restarts"]) + count(status["currentInPlaceRestartAttempt"]);
-  for (reader::Value job = status["replicatedJobsStatus"].first(); job; job = job.next()) {
-    for (reader::Value each = job["jobRestarts"].first(); each; each = each.next())
-      used += count(each);
-  }
-  return std::max<std::int64_t>(0, count(policy["maxRestarts"]) - used);
-}
-
-/// Nothing unless all its Jobs have one.
+/// Returns nothing unless all its Jobs have one.
 std::optional<std::int64_t> longest_deadline(reader::Value spec) {
   std::optional<std::int64_t> longest;
   for (reader::Value job = spec["replicatedJobs"].first(); job; job = job.next()) {
@@ -190,6 +175,11 @@ std::optional<std::int64_t> longest_deadline(reader::Value spec) {
     longest = std::max(longest, own);
   }
   return longest;
+}
+
+std::optional<std::int64_t> jobset_limit(reader::Value spec) {
+  const std::optional<std::int64_t> own = active_deadline(spec), of_jobs = longest_deadline(spec);
+  return own > 0 ? std::min(*own, of_jobs.value_or(*own)) : of_jobs;
 }
 
 }  // namespace
@@ -266,17 +256,17 @@ std::string jobset_pod_name(const core::Origin& origin, const solver::PodSet& po
 void register_jobset(WorkloadKinds& kinds) {
   kinds.push_back({.group = "jobset.x-k8s.io",
                    .kind = "JobSet",
-                   .versions = {"v1alpha2"},
+                   .versions = {"v1", "v1alpha2"},
                    .fields = kJobSetFields,
                    .read = read_jobset,
                    .progress = jobset_progress,
                    .named_by = [](const ObjectHeader& below) { return below.label(kJobSetLabel); },
                    .pod_name = jobset_pod_name,
                    .suspend = {"spec", "suspend"},
-                   .limit = longest_deadline,
+                   .limit = jobset_limit,
                    .status_keys = {"terminalState"},
                    .control = {.controllers = {"jobset.sigs.k8s.io/jobset-controller"},
-                               .spare_failures = spare_restarts,
+                               .spare_failures = spare_restarts_of,
                                .claims_field = "volumeClaimPolicies",
                                .is_batch = true}});
 }

@@ -5,8 +5,10 @@
 #include <map>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/drafts/native_groups.h"
 #include "ingest/drafts/shapes.h"
 #include "ingest/fields/api_names.h"
+#include "model/siblings.h"
 #include "topology/nodes/integer.h"
 #include "topology/text/wording.h"
 
@@ -208,6 +210,57 @@ void describe_lws_pods(Reading& in, const Cursor& spec, const Subgroups& subgrou
                            spec.map("networkConfig").text("subdomainPolicy") == "UniquePerReplica"};
 }
 
+/// Returns the level of a placement policy, or else that of the annotation that it has replaced.
+Cursor exclusive_level(const Cursor& policy, const Cursor& annotation) {
+  if (policy.text("type", {"None", "ExclusiveTopology"}) != "ExclusiveTopology") return annotation;
+  const Cursor level = policy["topology"];
+  if (level.scalar().empty()) level.invalid("ExclusiveTopology needs the label of a level");
+  if (annotation && annotation.scalar() != level.scalar())
+    level.invalid("differs from " + annotation.path);
+  return level;
+}
+
+/// A replica is one group of the gang API of Kubernetes, and so are its leader and its workers.
+void read_scheduling(Reading& in, const Cursor& scheduling, const GangShape& shape) {
+  const Cursor replica = scheduling.map("replica");
+  if (scheduling["schedulingConstraints"]) in.native_groups.push_back({scheduling, {}});
+  if (replica) in.native_groups.push_back({replica, {}});
+  if (const Cursor leader = replica.map("leader"); leader && shape.roles.size() > 1)
+    in.native_groups.push_back({leader, {0}, NativeGroup::Source::kFieldOfJob, "leader"});
+  if (const Cursor workers = replica.map("worker"))
+    in.native_groups.push_back(
+        {workers, {shape.roles.size() - 1}, NativeGroup::Source::kFieldOfJob, "workers"});
+  for (const Cursor& all_replicas :
+       {scheduling["schedulingPolicy"]["gang"], scheduling["disruptionMode"]["all"]}) {
+    if (all_replicas) in.not_honoured.push_back(all_replicas.path + " (each replica is a gang)");
+  }
+}
+
+/// Keeps the gang in the domain of the other replicas. The first looks for room for all.
+void join_other_replicas(topology::Symbol level, std::int64_t replicas, GangDraft& gang) {
+  std::int64_t gpus = 0;
+  for (const PodRole& role : gang.shape->roles)
+    gpus = topology::saturating_add(
+        gpus,
+        topology::saturating_mul(role.pods.count, role.pods.request.get(topology::gpu_resource())));
+  gang.sibling_rules.push_back(
+      {.kind = core::SiblingRule::Kind::kTogether,
+       .level = level,
+       .selector = {core::label_is(std::string(kLwsPrefix) + "name", gang.origin.name)},
+       .expected_gpus = topology::saturating_mul(gpus, replicas)});
+}
+
+/// The controller makes a ComputeDomain for each replica, and adds its claim to the pods with GPUs.
+void add_compute_domain(Reading& in, GangShape& shape) {
+  if (in.annotation(annotation::kLwsComputeDomain).scalar() != "enabled") return;
+  for (PodRole& role : shape.roles) {
+    if (role.pods.request.get(topology::gpu_resource()) == 0) continue;
+    change_resources(in, role, [&](PodResources& resources) {
+      resources.needs.compute_domain = "of its replica (auto-compute-domain)";
+    });
+  }
+}
+
 SharedShape lws_shape(Reading& in, const Cursor& spec, std::int64_t old_size = 0) {
   const Cursor group = spec.map("leaderWorkerTemplate"), leader = group.map("leaderTemplate");
   const Subgroups subgroups = read_subgroups(group, old_size);
@@ -223,7 +276,11 @@ SharedShape lws_shape(Reading& in, const Cursor& spec, std::int64_t old_size = 0
                   leader && !workers.metadata["annotations"][annotation::kGroupName]);
   workers.needs = subgroups.size > 0 ? PodRole::Needs::kIndex : PodRole::Needs::kIndexIfAny;
   check_pod_set_groups(in, shape);
-  const Cursor exclusive = in.annotation(annotation::kLwsSubgroupExclusive);
+  read_scheduling(in, spec.map("scheduling"), shape);
+  add_compute_domain(in, shape);
+  const Cursor placement = spec.map("placementPolicy"),
+               exclusive = exclusive_level(placement.map("subGroup"),
+                                           in.annotation(annotation::kLwsSubgroupExclusive));
   if (subgroups.size > 0) {
     add_subgroups(in, subgroups, exclusive, shape);
   } else {
@@ -231,7 +288,8 @@ SharedShape lws_shape(Reading& in, const Cursor& spec, std::int64_t old_size = 0
       exclusive.invalid("needs subGroupPolicy.subGroupSize");
     add_leader_and_workers(in, subgroups.pods, shape);
   }
-  shape.root.exclusive.level = level_at(in, in.annotation(annotation::kLwsExclusive));
+  shape.root.exclusive.level =
+      level_at(in, exclusive_level(placement, in.annotation(annotation::kLwsExclusive)));
   describe_lws_pods(in, spec, subgroups, shape);
   return finish_shape(in, std::move(shape), false);
 }
@@ -280,6 +338,19 @@ bool has_leader(PodSpan pods) {
   });
 }
 
+/// Returns the indexes of the groups that have used up their restarts. Only a user starts them
+/// again, so they need no nodes. Their leaders remain after they have ended.
+std::set<std::string> spent_groups(const Reading& in) {
+  std::set<std::string> spent;
+  if (in.wrapped) return spent;
+  for (const OwnerForest::Node each : in.input.owners.below(in.node)) {
+    const ObjectHeader& header = in.input.owners.header(each);
+    if (header.annotation(annotation::kLwsSpent) == "true")
+      spent.emplace(header.label(kGroupIndex));
+  }
+  return spent;
+}
+
 void read_leader_worker_set(Reading& in) {
   const Cursor spec = in.root.map("spec");
   spec.text("startupPolicy", {"LeaderCreated", "LeaderReady"});
@@ -292,6 +363,7 @@ void read_leader_worker_set(Reading& in) {
   replicas = in.findings.invalid.empty() ? checked_replicas(spec["replicas"], replicas, *shape) : 1;
   std::map<std::int64_t, SharedShape> by_size{
       {0, shape}, {spec.value["leaderWorkerTemplate"]["size"].integer().value_or(1), shape}};
+  const SharedTopology of_all = native_level(in, spec.map("scheduling"));
   const auto add = [&](const std::string& index, PodSpan pods) -> GangDraft& {
     const std::int64_t size = size_by_pods(pods);
     const std::size_t shared_faults = in.findings.invalid.size();
@@ -301,9 +373,14 @@ void read_leader_worker_set(Reading& in) {
     in.findings.invalid.resize(shared_faults);
     if (!index.empty()) gang.kai.name = in.kai_name() + "-group-" + index;
     gang.kueue.of_pods = true;
+    if (of_all && of_all->asked.required)
+      join_other_replicas(*of_all->asked.required, spec.value["replicas"].integer().value_or(1),
+                          gang);
     return gang;
   };
   std::map<std::string, PodList> groups = in.pods_by(kGroupIndex);
+  const std::set<std::string> spent = spent_groups(in);
+  for (const std::string& index : spent) groups.erase(index);
   const std::int64_t ready = in.pods.empty() ? lws_counts(in.root.value).ready : 0;
   in.context.reads_ready_count = in.context.reads_ready_count || in.pods.empty();
   const ReplicaRange only = in.context.only_replicas;
@@ -312,9 +389,10 @@ void read_leader_worker_set(Reading& in) {
     const auto runs = [](const auto& each) { return has_leader(each.second); };
     replicas = in.is_scheduled() || in.context.expects_pods
                    ? 0
-                   : replicas - std::count_if(groups.begin(), groups.end(), runs);
+                   : replicas - std::ranges::count_if(groups, runs) - std::ssize(spent);
   }
   for (std::int64_t i = only.begin; i < std::min(replicas, only.end); ++i) {
+    if (spent.contains(std::to_string(i))) continue;
     const auto pods = groups.extract(std::to_string(i));
     add(std::to_string(i), pods ? PodSpan(pods.mapped()) : PodSpan()).progress.running = i < ready;
   }
@@ -337,12 +415,7 @@ void register_leader_worker_set(WorkloadKinds& kinds) {
   kinds.push_back({.group = "leaderworkerset.x-k8s.io",
                    .kind = "LeaderWorkerSet",
                    .versions = {"v1"},
-                   .fields = R"(@object status spec{
-        leaderWorkerTemplate{
-          leaderTemplate{@podTemplate} persistentVolumeClaimRetentionPolicy restartPolicy size
-          subGroupPolicy{subGroupPolicyType subGroupSize type} volumeClaimTemplates
-          workerTemplate{@podTemplate}}
-        groupIdentity networkConfig{subdomainPolicy} replicas rolloutStrategy startupPolicy})",
+                   .fields = "@object status *spec{@leaderWorkerSetSpec}",
                    .read = read_leader_worker_set,
                    .index_label = kWorkerIndex,
                    .named_by =
@@ -353,6 +426,18 @@ void register_leader_worker_set(WorkloadKinds& kinds) {
                    .serving = true,
                    .status_keys = {"replicas", "readyReplicas", "updatedReplicas"},
                    .replica_counts = lws_counts});
+  // A built-in ResourceInterface reads it until it has made its LeaderWorkerSets.
+  kinds.push_back({.group = "disaggregatedset.x-k8s.io",
+                   .kind = "DisaggregatedSet",
+                   .fields = R"(@object status *spec{
+        placementPolicy{topology type}
+        roles[
+          +metadata{@metadata} name scaling{mode} spec{@leaderWorkerSetSpec}
+          subRoles[-maxSurge -maxUnavailable name replicas scaling{mode}]]
+        -rolloutStrategy -scalingPolicy slices})",
+                   .owns = Owns::kWorkloads,
+                   .read = [](Reading& in) { in.hand_off(); },
+                   .building_block = true});
 }
 
 }  // namespace tessera::ingest

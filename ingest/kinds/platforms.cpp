@@ -82,7 +82,6 @@ void register_platforms(WorkloadKinds& kinds) {
   const auto wrapper = [](Reading& in) { in.hand_off(); };
   add("argoproj.io", "Workflow", wrapper);
   add("nvidia.com", "DynamoGraphDeployment", wrapper);
-  add("disaggregatedset.x-k8s.io", "DisaggregatedSet", wrapper);
   for (const char* kind : {"TrainingWorkload", "DistributedWorkload", "InferenceWorkload",
                            "InteractiveWorkload", "DistributedInferenceWorkload"})
     add("run.ai", kind, wrapper);

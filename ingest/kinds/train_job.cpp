@@ -181,7 +181,8 @@ void register_train_job(WorkloadKinds& kinds) {
        .suspend = {"spec", "suspend"},
        .limit = active_deadline,
        .control = {.controllers = {"trainer.kubeflow.org/trainjob-controller"},
-                   .gate = gate_train_job}});
+                   .gate = gate_train_job,
+                   .runs_as_jobset = true}});
   for (const bool namespaced : {false, true}) {
     kinds.push_back(
         {.group = kTrainerGroup,

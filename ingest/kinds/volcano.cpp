@@ -171,6 +171,12 @@ void read_volcano_pod_group(Reading& in) {
     shape.root.children.push_back(leaf_of_pods(shape, "others", rest, 0));
   }
   shape.root.min_pods = spec.count("minMember").value_or(0);
+  const Cursor apart = spec["topologyAffinity"]["podGroupAntiAffinity"];
+  if (apart["required"].value.size() > 0)
+    apart["required"].refuse(
+        "Forbidden: anti-affinity between PodGroups is not supported: give the pods a required "
+        "podAntiAffinity instead");
+  if (apart["preferred"].value.size() > 0) in.not_honoured.push_back(apart["preferred"].path);
   if (spec["minResources"]) in.not_honoured.emplace_back("spec.minResources");
   add_volcano_gang(in, spec, std::move(shape));
 }
@@ -194,24 +200,29 @@ void register_volcano(WorkloadKinds& kinds) {
   kinds.push_back({.group = "batch.volcano.sh",
                    .kind = "Job",
                    .versions = {"v1alpha1"},
-                   .fields = R"(@object status spec{
-        maxRetry minAvailable minSuccess networkTopology{highestTierAllowed highestTierName mode}
-        plugins policies priorityClassName queue runningEstimate schedulerName
+                   .fields = R"(@object status *spec{
+        -maxRetry minAvailable -minSuccess networkTopology{highestTierAllowed highestTierName mode}
+        -plugins -policies priorityClassName queue -runningEstimate schedulerName
         tasks[
-          dependsOn maxRetry minAvailable name policies replicas template{@podTemplate} topologyPolicy
+          -dependsOn -maxRetry minAvailable name -policies replicas +template{@podTemplate}
+          -topologyPolicy
           partitionPolicy{
             minPartitions networkTopology{highestTierAllowed highestTierName mode} partitionSize
             totalPartitions}]
-        ttlSecondsAfterFinished volumes})",
+        -ttlSecondsAfterFinished -volumes})",
                    .read = read_volcano_job,
                    .progress = volcano_progress,
                    .status_keys = {"state"}});
   kinds.push_back({.group = "scheduling.volcano.sh",
                    .kind = "PodGroup",
                    .versions = {"v1beta1"},
-                   .fields = R"(@object status spec{
-        minMember minResources minTaskMember networkTopology priorityClassName queue
-        subGroupPolicy[labelSelector matchLabelKeys minSubGroups name networkTopology subGroupSize]})",
+                   .fields = R"(@object status *spec{
+        minMember !minResources minTaskMember
+        networkTopology{highestTierAllowed highestTierName mode} priorityClassName queue
+        subGroupPolicy[
+          labelSelector{@selector} matchLabelKeys minSubGroups name
+          networkTopology{highestTierAllowed highestTierName mode} subGroupSize]
+        topologyAffinity{podGroupAntiAffinity{!preferred required}}})",
                    .owns = Owns::kMembers,
                    .read = read_volcano_pod_group,
                    .named_by = volcano_group_of});

@@ -126,6 +126,9 @@ class RuleLinker {
     const std::optional<int> level =
         topology_ == nullptr ? std::nullopt : topology_->find_level(rule.level.view());
     if (level) rule.level = topology_->levels[static_cast<std::size_t>(*level)].label;
+    if (level > 0) rule.parent = topology_->levels[static_cast<std::size_t>(*level - 1)].label;
+    const bool lacks_level = !level && topology_ != nullptr && !topology_->derived;
+    if (lacks_level && !rule.is_required) return false;
     std::string fault;
     for (std::size_t p = 0; fault.empty() && p < workload_.gang.pod_sets.size(); ++p) {
       const std::string& name = workload_.gang.pod_sets[p].name;
@@ -133,7 +136,7 @@ class RuleLinker {
         fault = "pod set " + name + " must require a level at least as narrow as " +
                 rule.level.str() + ": set " + std::string(annotation::kRequired);
     }
-    if (!level && topology_ != nullptr && !topology_->derived)
+    if (lacks_level)
       fault = "the topologyKey " + rule.level.str() + " is no level of topology " + topology_->name;
     if (!has_hosts()) fault = "it needs a topology that ends at kubernetes.io/hostname";
     if (!fault.empty())
@@ -186,12 +189,18 @@ class RuleLinker {
     return own;
   }
 
-  /// A spread constraint is about whole gangs if it selects one pod of each. One by host that
-  /// selects its own pod has become a lock. In a cluster, the labels of the pods may yet do that.
-  bool take_spread(const SiblingRule& rule) {
+  /// A spread constraint is about whole gangs if it selects one pod of each. In a cluster, one by
+  /// host may yet become a lock by the labels of the pods.
+  bool take_spread(SiblingRule& rule) {
     const OwnPods own = own_pods(rule);
     const bool is_by_host = rule.level == topology::hostname_label();
-    if (own.selected == 1 && own.selected_with_rule == 1 && !is_by_host && has_hosts()) return true;
+    const bool is_of_one_pod = own.selected == 1 && own.selected_with_rule == 1;
+    if (has_hosts() && (is_of_one_pod || rule.max_skew == kAnySkew)) return true;
+    if (rule.is_required && is_by_host && own.selected_with_rule > 0) {
+      rule = limit_for_each_node(rule);
+      give_distinct_nodes(rule);
+      return has_hosts();
+    }
     if (!rule.is_required) add_not_honoured(workload_, kSpreadPhrase);
     if (rule.is_required && !(is_by_host && context_.expects_pods)) refuse(kSpreadRefusal);
     return false;

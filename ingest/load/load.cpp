@@ -322,7 +322,7 @@ void Loader::State::take(const KindReader& kind, ObjectHeader& header, Value roo
     return;
   }
   const std::size_t errors = context_.error_count();
-  field_check_.check(field_tree_of(kind.table), header, root);
+  header.unknown_texts = field_check_.check(field_tree_of(kind.table), header, root);
   if (context_.error_count() > errors) {
     if (!header.name.empty()) index_.put(kind, header, std::nullopt);
     return;

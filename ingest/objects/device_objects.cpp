@@ -105,6 +105,8 @@ void read_device_request(ReadContext& context, const ObjectHeader& header, Value
                               read_device_selectors(context, header, request, path),
                               capacities_in(request["capacity"]["requests"])});
     if (request["tolerations"].size() > 0) claim.not_honoured.emplace_back("device tolerations");
+    if (request["derivedAttributes"].size() > 0)
+      claim.not_honoured.emplace_back("derived attributes");
   }
 }
 
@@ -182,8 +184,14 @@ void warn_of_untyped_attributes(ReadContext& context, const ObjectHeader& header
 void warn_of_node_resources(ReadContext& context, const ObjectHeader& header, Value devices) {
   std::size_t number = 0;
   for (Value device = devices.first(); device; device = device.next(), ++number) {
-    const Value resources =
-        (device["basic"] ? device["basic"] : device)["nodeAllocatableResources"];
+    const Value fields = device["basic"] ? device["basic"] : device;
+    for (Value each = fields["consumesCounters"].first(); each; each = each.next()) {
+      if (each["compatibilityGroups"].size() > 0)
+        return context.warning(header, each, item("spec.devices", number) + ".consumesCounters",
+                               "compatibilityGroups is not honored: only the counters decide "
+                               "which devices can be used together");
+    }
+    const Value resources = fields["nodeAllocatableResources"];
     if (resources.size() == 0) continue;
     return context.warning(
         header, resources, item("spec.devices", number) + ".nodeAllocatableResources",

@@ -129,6 +129,9 @@ void read_kai_queue(ReadContext& context, const ObjectHeader& header, Value root
                        .value_or(queue.priority);
   queue.preempt_min_runtime = read_min_runtime(context, header, spec, "preemptMinRuntime");
   queue.reclaim_min_runtime = read_min_runtime(context, header, spec, "reclaimMinRuntime");
+  if (const Value time = spec["consolidationMinRuntime"])
+    context.warning(header, time, "spec.consolidationMinRuntime",
+                    "not honoured: consolidation may move a gang at any time");
   const Value resources = context.map(header, spec, "resources", "spec");
   if (!resources && !spec["resources"]) {
     context.error(header, spec ? spec : root, "spec.resources",

@@ -51,7 +51,7 @@ bool is_empty(reader::Value value) {
 /// Reads the parts of a pod spec that filter nodes. Bundles what every step needs.
 class FilterReader {
  public:
-  FilterReader(ReadContext& context, const ObjectHeader& header)
+  FilterReader(FieldReader& context, const ObjectHeader& header)
       : context_(context), header_(header) {}
 
   std::optional<Toleration> toleration(reader::Value value, const std::string& path);
@@ -66,7 +66,7 @@ class FilterReader {
   bool values_suit(reader::Value at, const std::string& path, const LabelRequirement& read,
                    const std::string& op);
 
-  ReadContext& context_;
+  FieldReader& context_;
   const ObjectHeader& header_;
 };
 
@@ -208,7 +208,7 @@ std::size_t entries_of(reader::Value terms, std::string_view within) {
   return entries;
 }
 
-void read_affinity(ReadContext& context, const ObjectHeader& header, reader::Value spec,
+void read_affinity(FieldReader& context, const ObjectHeader& header, reader::Value spec,
                    const std::string& spec_path, topology::NodeFilter& filter) {
   const reader::Value affinity = context.map(header, spec, "affinity", spec_path);
   const std::string affinity_path = spec_path + ".affinity";
@@ -233,7 +233,7 @@ void read_affinity(ReadContext& context, const ObjectHeader& header, reader::Val
 
 }  // namespace
 
-std::optional<NodeTerms> read_node_selector(ReadContext& context, const ObjectHeader& header,
+std::optional<NodeTerms> read_node_selector(FieldReader& context, const ObjectHeader& header,
                                             reader::Value selector, const std::string& path) {
   if (!selector) return std::nullopt;
   const reader::Value terms = context.sequence(header, selector, "nodeSelectorTerms", path);
@@ -241,7 +241,7 @@ std::optional<NodeTerms> read_node_selector(ReadContext& context, const ObjectHe
   return FilterReader(context, header).terms(terms, path + ".nodeSelectorTerms");
 }
 
-std::vector<Toleration> read_tolerations(ReadContext& context, const ObjectHeader& header,
+std::vector<Toleration> read_tolerations(FieldReader& context, const ObjectHeader& header,
                                          reader::Value in, std::string_view key,
                                          const std::string& path) {
   std::vector<Toleration> read;
@@ -256,7 +256,7 @@ std::vector<Toleration> read_tolerations(ReadContext& context, const ObjectHeade
   return read;
 }
 
-topology::NodeFilter read_node_filter(ReadContext& context, const ObjectHeader& header,
+topology::NodeFilter read_node_filter(FieldReader& context, const ObjectHeader& header,
                                       reader::Value spec, const std::string& path) {
   topology::NodeFilter filter;
   filter.tolerations = read_tolerations(context, header, spec, "tolerations", path);

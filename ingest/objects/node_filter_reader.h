@@ -14,15 +14,15 @@
 namespace tessera::ingest {
 
 /// `spec`: a v1 PodSpec at `path`.
-topology::NodeFilter read_node_filter(ReadContext& context, const ObjectHeader& header,
+topology::NodeFilter read_node_filter(FieldReader& context, const ObjectHeader& header,
                                       reader::Value spec, const std::string& path);
 
 /// Reads the terms of a v1 NodeSelector at `path`. Returns nothing if there is none.
-std::optional<NodeTerms> read_node_selector(ReadContext& context, const ObjectHeader& header,
+std::optional<NodeTerms> read_node_selector(FieldReader& context, const ObjectHeader& header,
                                             reader::Value selector, const std::string& path);
 
 /// A list of v1 Tolerations under `key` of `in` (pod specs and resource flavors).
-std::vector<topology::Toleration> read_tolerations(ReadContext& context, const ObjectHeader& header,
+std::vector<topology::Toleration> read_tolerations(FieldReader& context, const ObjectHeader& header,
                                                    reader::Value in, std::string_view key,
                                                    const std::string& path);
 

@@ -3,10 +3,13 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <set>
 
+#include "ingest/annotations/foreign_requests.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
+#include "ingest/objects/job_parts.h"
 #include "ingest/objects/node_features.h"
 #include "ingest/objects/sibling_terms.h"
 #include "ingest/objects/volumes.h"
@@ -63,6 +66,8 @@ class NeedsReader {
   void read_affinity();
   void read_anti_affinity();
   void read_spread_constraints();
+  bool is_lone_pod() const;
+  bool needs_kube_scheduler() const;
   bool lock_host(const WrittenTerm& each);
   void add_rule(RuleKind kind, topology::Symbol level, const PodTerm& term) {
     needs_.sibling_rules.push_back(rule_of_term(kind, level, term, header_.namespace_name));
@@ -210,7 +215,8 @@ void NeedsReader::read_anti_affinity() {
   }
 }
 
-/// One pod on each node meets any skew over hostnames.
+/// A rule counts whole gangs, so the pods of a larger gang get a lock instead: one pod on each node
+/// meets any skew over hostnames.
 void NeedsReader::read_spread_constraints() {
   constexpr const char* kField = "topologySpreadConstraints";
   const Value list = pod_.spec[kField];
@@ -219,11 +225,31 @@ void NeedsReader::read_spread_constraints() {
   for (Value each = list.first(); each; each = each.next()) {
     const bool must_hold = each["whenUnsatisfiable"].text() == "DoNotSchedule";
     const auto read = read_term(each, item(pod_.spec_path + "." + kField, number++), must_hold);
-    if (must_hold && read && lock_host(*read)) continue;
-    const auto rule = read ? spread_rule(each, read->term, read->level) : std::nullopt;
+    const auto rule = read ? spread_rule(pod_.spec, each, read->term, read->level) : std::nullopt;
+    const bool counts_pods = rule && rule->max_skew < kAnySkew;
+    if (must_hold && counts_pods && !is_lone_pod() && lock_host(*read)) continue;
     if (rule) needs_.sibling_rules.push_back(*rule);
+    if (counts_pods && misjudges_restricted_pod(each) &&
+        (each[kNeedsKubeSchedulerKey] || needs_kube_scheduler()))
+      needs_.sibling_rules.push_back(limit_for_each_node(*rule));
     needs_.other_spread = needs_.other_spread || !rule;
   }
+}
+
+/// Returns true if the pod is usually a gang of its own.
+bool NeedsReader::is_lone_pod() const {
+  if (header_.kind != "Pod") return header_.kind == "Deployment" || header_.kind == "ReplicaSet";
+  return (header_.owners.empty() || header_.owners[0].kind == "ReplicaSet") &&
+         kueue_pod_group(pod_.metadata).empty() && !foreign_pod_group(pod_.metadata, pod_.spec) &&
+         std::ranges::none_of(header_.labels | std::views::keys, core::is_job_name_label);
+}
+
+bool NeedsReader::needs_kube_scheduler() const {
+  const Value affinity = pod_.spec["affinity"];
+  return !needs_.claims.empty() || needs_.binds_ports ||
+         affinity["podAffinity"][kHardTerms].size() > 0 ||
+         affinity["podAntiAffinity"][kHardTerms].size() > 0 ||
+         !volume_claims(pod_.metadata, pod_.spec, true).empty();
 }
 
 /// Returns false unless the term is by host, and selects the pod itself.

@@ -179,12 +179,15 @@ void read_cluster_queue(ReadContext& context, const ObjectHeader& header, Value 
   queue.stop = read_stop(context, header, spec);
   queue.namespace_selector =
       read_label_selector(context, header, spec, "namespaceSelector", "spec");
-  queue.groups = read_resource_groups(context, header, spec, !queue.cohort.empty());
+  queue.groups = read_resource_groups(context, header, root, !queue.cohort.empty());
   read_fungibility(context, header, spec, queue);
   read_preemption(context, header, spec, queue);
   queue.weight = read_weight(context, header, spec);
   queue.checks = read_checks(context, header, spec);
   queue.shares_by_use = shares_by_use(context, header, spec);
+  if (const Value policy = spec["concurrentAdmissionPolicy"]; policy.size() > 0)
+    context.warning(header, policy, "spec.concurrentAdmissionPolicy",
+                    "not honoured: a gang is admitted in one flavor, and stays there");
   RuleCheck(context, header, errors).run(cluster_queue_rules, root);
   if (context.error_count() == errors) {
     context.inventory.cluster_queues.push_back(std::move(queue));
@@ -198,7 +201,7 @@ void read_cohort(ReadContext& context, const ObjectHeader& header, Value root) {
   cohort.name = header.name;
   cohort.where = context.where(header, root, "");
   cohort.parent = read_renamed(context, header, spec, "parentName", "parent", "spec").value_or("");
-  cohort.groups = read_resource_groups(context, header, spec, !cohort.parent.empty());
+  cohort.groups = read_resource_groups(context, header, root, !cohort.parent.empty());
   cohort.weight = read_weight(context, header, spec);
   RuleCheck(context, header, errors).run(cohort_rules, root);
   if (context.error_count() == errors) context.inventory.cohorts.push_back(std::move(cohort));

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "ingest/fields/conditions.h"
 #include "ingest/fields/field_errors.h"
 #include "ingest/fields/fields.h"
 
@@ -147,15 +148,23 @@ ResourceGroup GroupReader::group(Value in, const std::string& path) {
 
 }  // namespace
 
+Value effective_quotas(Value object) {
+  const Value status = object["status"], quotas = status["effectiveQuotas"];
+  return quotas["resourceGroups"] && !condition_is_false(status, "EffectiveQuotaActive") ? quotas
+                                                                                         : Value();
+}
+
 std::vector<ResourceGroup> read_resource_groups(ReadContext& context, const ObjectHeader& header,
-                                                Value spec, bool has_parent) {
+                                                Value object, bool has_parent) {
+  const Value effective = effective_quotas(object);
+  const std::string path = effective ? "status.effectiveQuotas" : "spec";
   std::vector<ResourceGroup> groups;
   GroupReader groups_reader(context, header, has_parent);
-  const Value list = context.sequence(header, spec, "resourceGroups", "spec");
-  if (!context.few_enough(header, list, "resourceGroups", "spec")) return groups;
-  for (Value one = list.first(); one; one = one.next()) {
-    groups.push_back(groups_reader.group(one, item("spec.resourceGroups", groups.size())));
-  }
+  const Value list =
+      context.sequence(header, effective ? effective : object["spec"], "resourceGroups", path);
+  if (!context.few_enough(header, list, "resourceGroups", path)) return groups;
+  for (Value one = list.first(); one; one = one.next())
+    groups.push_back(groups_reader.group(one, item(path + ".resourceGroups", groups.size())));
   return groups;
 }
 

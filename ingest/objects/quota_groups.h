@@ -12,10 +12,13 @@
 
 namespace tessera::ingest {
 
+/// Returns status.effectiveQuotas of the object if Kueue uses it in place of the spec.
+reader::Value effective_quotas(reader::Value object);
+
 /// `has_parent`: the object names a cohort. Without a cohort, borrowing and lending limits have no
 /// effect and are dropped with a warning.
 std::vector<core::ResourceGroup> read_resource_groups(ReadContext& context,
                                                       const ObjectHeader& header,
-                                                      reader::Value spec, bool has_parent);
+                                                      reader::Value object, bool has_parent);
 
 }  // namespace tessera::ingest

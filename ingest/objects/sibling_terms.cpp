@@ -8,7 +8,9 @@
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
+#include "ingest/objects/node_filter_reader.h"
 #include "model/siblings.h"
+#include "model/slots.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::ingest {
@@ -22,6 +24,14 @@ using topology::LabelOperator;
 /// All pods meet this. A rule never counts the pods of its own gang.
 topology::LabelRequirement any_other_gang() {
   return {AskedText(core::kGangKey), LabelOperator::kNotIn, {}};
+}
+
+bool is_hard(Value constraint) {
+  return constraint["whenUnsatisfiable"].text() != "ScheduleAnyway";
+}
+
+bool honors_affinity(Value constraint) {
+  return constraint["nodeAffinityPolicy"].text() != "Ignore";
 }
 
 bool is_too_large(const Requirements& selector) {
@@ -170,19 +180,51 @@ std::string selector_fault(Value written, const PodTerm& term) {
                             : "";
 }
 
-std::optional<SiblingRule> spread_rule(Value constraint, const PodTerm& term,
+std::optional<SiblingRule> spread_rule(Value spec, Value constraint, const PodTerm& term,
                                        topology::Symbol level) {
-  const std::optional<Requirements>& selector = term.selector.requirements();
   const std::int64_t skew = constraint["maxSkew"].integer().value_or(0);
-  if (!selector || skew <= 0) return std::nullopt;
-  return SiblingRule{.kind = SiblingRule::Kind::kSkew,
-                     .is_required = constraint["whenUnsatisfiable"].text() != "ScheduleAnyway",
-                     .level = level,
-                     .selector = *selector,
-                     .max_skew = std::min<std::int64_t>(skew, INT32_MAX),
-                     .min_domains = constraint["minDomains"].integer().value_or(0),
-                     .honors_affinity = constraint["nodeAffinityPolicy"].text() != "Ignore",
-                     .honors_taints = constraint["nodeTaintsPolicy"].text() == "Honor"};
+  if (skew <= 0) return std::nullopt;
+  const Requirements selector = term.selector.requirements().value_or(Requirements());
+  // Kubernetes counts no pod for an empty selector, but still demands the label of a node.
+  SiblingRule rule{.kind = SiblingRule::Kind::kSkew,
+                   .is_required = is_hard(constraint),
+                   .level = level,
+                   .selector = selector,
+                   .max_skew = selector.empty() ? kAnySkew : std::min(skew, kAnySkew),
+                   .min_domains = std::min(constraint["minDomains"].integer().value_or(0),
+                                           core::kUnreachedDomains - 1),
+                   .honors_affinity = honors_affinity(constraint),
+                   .honors_taints = constraint["nodeTaintsPolicy"].text() == "Honor"};
+  if (rule.honors_affinity) {
+    FieldReader unused;  // The reader of the pod reports these faults.
+    const topology::NodeFilter own = read_node_filter(
+        unused, {}, constraint[kWrittenSpecKey] ? constraint[kWrittenSpecKey] : spec, "");
+    rule.nodes = {.tolerations = {},
+                  .node_selector = own.node_selector,
+                  .required = own.required,
+                  .preferred = {}};
+  }
+  for (Value each = spec["topologySpreadConstraints"].first(); each; each = each.next()) {
+    const std::string_view key = each["topologyKey"].text();
+    if (is_hard(each) == rule.is_required && key != level.view())
+      core::require_label({AskedText(key), LabelOperator::kExists, {}}, rule.nodes);
+  }
+  return rule;
+}
+
+bool misjudges_restricted_pod(Value constraint) {
+  return is_hard(constraint) && honors_affinity(constraint) &&
+         constraint["minDomains"].integer() > 1;
+}
+
+SiblingRule limit_for_each_node(const SiblingRule& spread) {
+  return {.kind = SiblingRule::Kind::kSkew,
+          .level = topology::hostname_label(),
+          .selector = spread.selector,
+          .max_skew = spread.max_skew,
+          .min_domains = core::kUnreachedDomains,
+          .honors_affinity = false,
+          .pod_sets = spread.pod_sets};
 }
 
 std::optional<Error> read_spreading_annotation(FieldReader& context, const ObjectHeader& header,

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "config/duration.h"
+#include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/preemption_hints.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_errors.h"
@@ -119,6 +120,7 @@ void PodGroupReader::read_terms() {
   if (terms.text() == "semi-preemptible")
     add_not_honoured(workload_, "spec.preemptibility: semi-preemptible");
   workload_.preemption_delay = config::go_duration(spec_["preemptionDelay"].text());
+  workload_.is_unmovable = header_.annotation(annotation::kSafeToDisrupt) == "false";
   made_.preemptibility = terms.text();
   made_.preemption_delay = spec_["preemptionDelay"].text();
   made_.staleness = spec_["stalenessGracePeriod"].text();

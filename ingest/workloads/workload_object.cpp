@@ -262,6 +262,14 @@ void WorkloadReader::read_spec(reader::Value spec) {
   workload_.priority = context_.integer(header_, spec, "priority", "spec", INT32_MIN, INT32_MAX)
                            .value_or(kNoPriority);
   workload_.active = context_.boolean(header_, spec, "active", "spec").value_or(true);
+  for (const char* key : {"preemptionGates", "waitForPodsReady"}) {
+    if (spec[key].size() > 0) add_not_honoured(workload_, std::string("spec.") + key);
+  }
+  if (spec["priorityBoost"].integer().value_or(0) != 0)
+    add_not_honoured(workload_, "spec.priorityBoost");
+  for (Value each = spec["podSets"].first(); each; each = each.next()) {
+    if (each["partialPreemption"]) add_not_honoured(workload_, "spec.podSets[].partialPreemption");
+  }
   workload_.labels.of_job = job_labels(header_);
   workload_.job_uid = header_.label("kueue.x-k8s.io/job-uid");
   const std::string_view terms = root_["metadata"]["labels"]["kai.scheduler/preemptibility"].text();

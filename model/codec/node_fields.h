@@ -124,6 +124,7 @@ inline constexpr auto kFields<SiblingRule> = fields<SiblingRule>(
     field("honorsTaints", &SiblingRule::honors_taints), field("kind", &SiblingRule::kind),
     field("level", &SiblingRule::level), field("maxSkew", &SiblingRule::max_skew),
     field("minDomains", &SiblingRule::min_domains), field("namespaces", &SiblingRule::namespaces),
+    field("nodes", &SiblingRule::nodes), field("parent", &SiblingRule::parent),
     field("podSets", &SiblingRule::pod_sets), field("required", &SiblingRule::is_required, true),
     field("selector", &SiblingRule::selector), field("share", &SiblingRule::share));
 

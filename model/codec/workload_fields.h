@@ -235,6 +235,7 @@ inline constexpr auto kFields<Workload> = fields<Workload>(
     field("resourcesFault", &Workload::resources_fault), field("run", &Workload::run),
     field("settled", &Workload::settled), field("siblingRules", &Workload::sibling_rules),
     field("status", &Workload::status), field("templates", &Workload::templates),
-    field("uid", &Workload::uid), field("where", &Workload::where));
+    field("uid", &Workload::uid), field("unmovable", &Workload::is_unmovable),
+    field("where", &Workload::where));
 
 }  // namespace tessera::core

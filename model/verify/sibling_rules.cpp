@@ -17,6 +17,8 @@ struct Census {
   static constexpr std::size_t kOtherPod = SIZE_MAX;
 
   std::map<std::string_view, std::multiset<std::size_t>> by_domain;
+  std::map<std::string_view, std::multiset<std::size_t>> by_parent;
+  std::vector<std::pair<const NodeRecord*, std::size_t>> with_nodes;  // Only a skew has these.
   std::multiset<std::size_t> all;
   std::multiset<std::size_t> binding;  // These were there before, or have the same rule.
 
@@ -68,10 +70,13 @@ class SiblingCheck {
   }
 
   /// Returns an empty text if the node is in no domain.
-  std::string_view domain_of(std::string_view node, const SiblingRule& rule) const {
+  std::string_view domain_of(std::string_view node, topology::Symbol level) const {
     const auto found = nodes_.find(node);
     if (found == nodes_.end()) return {};
-    return found->second->labels.find(rule.level).value_or(topology::Symbol()).view();
+    return found->second->labels.find(level).value_or(topology::Symbol()).view();
+  }
+  std::string_view domain_of(std::string_view node, const SiblingRule& rule) const {
+    return domain_of(node, rule.level);
   }
 
   const Census& census_of(const SiblingRule& rule, const std::string& namespace_name) {
@@ -86,6 +91,8 @@ class SiblingCheck {
         return;
       own.insert(sibling);
       census.all.insert(sibling);
+      census.by_parent[domain_of(node, rule.parent)].insert(sibling);
+      if (rule.kind == RuleKind::kSkew) census.with_nodes.emplace_back(nodes_.at(node), sibling);
       if (binds) census.binding.insert(sibling);
     };
     std::set<std::pair<std::string_view, std::string_view>> gangs_of_pods;
@@ -107,30 +114,44 @@ class SiblingCheck {
     return census;
   }
 
-  /// An answer names no flavor, so only the nodes count that have all flavors of the pod's node.
-  std::int64_t fewest_siblings(const SiblingRule& rule, const Census& census,
-                               const topology::NodeFilter& filter, const NodeRecord& own) const {
-    const auto has_labels = [](const NodeRecord& node, const FlavorRecord& flavor) {
+  /// An answer names no flavor, so this asks for all flavors of the pod's own node.
+  bool has_flavors_of(const NodeRecord& own, const NodeRecord& node) const {
+    const auto has_labels = [](const NodeRecord& of, const FlavorRecord& flavor) {
       return std::ranges::all_of(flavor.node_labels, [&](const auto& label) {
-        return node.labels.find(label.first) == label.second;
+        return of.labels.find(label.first) == label.second;
       });
     };
-    std::set<std::string_view> domains;
-    for (const auto& [name, node] : nodes_) {
-      const auto is_alike = [&](const FlavorRecord& each) {
-        return !has_labels(own, each) || has_labels(*node, each);
-      };
-      if (node->usable() && passes_filter(filter, {}, *node) &&
-          std::ranges::all_of(inventory_.flavors, is_alike))
-        domains.insert(domain_of(name, rule));
-    }
-    domains.erase("");
-    std::int64_t fewest = INT32_MAX;
-    for (const std::string_view domain : domains) {
-      const auto found = census.by_domain.find(domain);
-      fewest = std::min(fewest, found == census.by_domain.end() ? 0 : std::ssize(found->second));
-    }
-    return fewest;
+    return std::ranges::all_of(inventory_.flavors, [&](const FlavorRecord& each) {
+      return !has_labels(own, each) || has_labels(node, each);
+    });
+  }
+
+  /// Where it is open whether the constraint counts a node, the answer is the one that favors the
+  /// pod.
+  bool keeps_skew(const SiblingRule& rule, const Census& census, const AnsweredPod& pod) const {
+    const NodeRecord& own = *nodes_.at(pod.node);
+    const topology::NodeFilter& filter =
+        inventory_.workloads[pod.workload].gang.pod_sets[pod.pod_set].filter;
+    topology::NodeFilter counted = rule.nodes;
+    counted.tolerations = filter.tolerations;
+    if (!rule.honors_taints)
+      counted.tolerations = {{{}, topology::TolerationOperator::kExists, {}, {}, {}}};
+    const auto is_counted = [&](const NodeRecord& node) {
+      return (node.usable() || !rule.honors_taints) && passes_filter(counted, {}, node) &&
+             (!rule.honors_affinity || has_flavors_of(own, node));
+    };
+    const std::int64_t here = std::ranges::count_if(census.with_nodes, [&](const auto& each) {
+      return each.second != pod.workload &&
+             each.first->labels.find(rule.level) == own.labels.find(rule.level) &&
+             is_counted(*each.first);
+    });
+    return here < rule.max_skew || std::ranges::all_of(nodes_, [&](const auto& each) {
+             const auto found = census.by_domain.find(domain_of(each.first, rule));
+             const std::int64_t there =
+                 found == census.by_domain.end() ? 0 : std::ssize(found->second);
+             return here < rule.max_skew + there || domain_of(each.first, rule).empty() ||
+                    !is_counted(*each.second);
+           });
   }
 
   bool is_kept(const SiblingRule& rule, const AnsweredPod& pod) {
@@ -143,13 +164,13 @@ class SiblingCheck {
     const std::int64_t all = Census::without(census.all, pod.workload);
     switch (rule.kind) {
       case RuleKind::kShare:
-        return !domain.empty() && here <= all * rule.share / kWholeShare;
-      case RuleKind::kSkew:
         return !domain.empty() &&
-               (here < rule.max_skew ||
-                here < rule.max_skew + fewest_siblings(rule, census,
-                                                       workload.gang.pod_sets[pod.pod_set].filter,
-                                                       *nodes_.at(pod.node)));
+               (here == 0 ||
+                here <= Census::without(census.by_parent.at(domain_of(pod.node, rule.parent)),
+                                        pod.workload) *
+                            rule.share / kWholeShare);
+      case RuleKind::kSkew:
+        return !domain.empty() && (here < rule.max_skew || keeps_skew(rule, census, pod));
       case RuleKind::kTogether:
         return here > 0 || Census::without(census.binding, pod.workload) == 0;
       case RuleKind::kBeside:

@@ -211,7 +211,8 @@ std::string remainder_text(const core::Workload& workload, std::size_t pod_set, 
     field = object ? "podsetSliceRequiredTopologyConstraints: slice size"
                    : "kueue.x-k8s.io/podset-slice-required-topology-constraints: slice size";
   }
-  return field + " " + std::to_string(size) + " does not divide " + counted(pods, "pod", "pods");
+  return field + " " + std::to_string(size) + " does not divide " + counted(pods, "pod", "pods") +
+         " (a profile with sliceRemainder: SmallerLast allows that)";
 }
 
 std::string tree_text(const core::TreeEvidence& tree) {

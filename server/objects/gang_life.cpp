@@ -238,6 +238,8 @@ void inherit(core::WorkloadState& heir, const core::WorkloadState& ending, std::
   heir.broken = ending.broken;
   heir.lost_since = ending.lost_since;
   heir.since = now;
+  heir.started =
+      true;  // It restarts, and keeps its nodes while its controller holds its pods back.
   heir.facts.never_preempts = false;
 }
 

@@ -103,6 +103,39 @@ class Sets(ServingCase):
         self.assertLessEqual(max(pods_by_rack(old)), 4)
         self.assertLessEqual(max(pods_by_rack(self.replaced(llm, old, 12))), 4)
 
+    def test_a_placement_policy_gives_each_replica_a_rack_of_its_own(self):
+        self.add_cluster(2, 6)
+        self.serve(queueFiles=self.queues)
+        llm = self.add_set(3, placementPolicy={"type": "ExclusiveTopology", "topology": RACK})
+        self.assertEqual(pods_by_rack(self.running(llm, 4)), [2, 2])
+        self.gang(llm, "Waiting")
+
+    def test_a_level_in_an_unknown_field_is_refused_and_any_other_gets_a_warning(self):
+        self.add_cluster(1, 2)
+        self.serve(queueFiles=self.queues)
+        llm = self.add_set(1, newPolicy={"level": RACK})
+        message = self.gang(llm, "Waiting", "Invalid")["status"]["message"]
+        self.assertIn("spec.newPolicy", message)
+        self.assertIn("this version of Tessera does not know", message)
+        self.api.patch(llm, {"spec": {"newPolicy": "some text"}})
+        self.running(llm, 2)
+        self.assertIn("spec.newPolicy", self.event(llm, "ManifestWarning")["note"])
+
+    def test_a_group_without_restarts_left_frees_its_nodes(self):
+        self.add_cluster(1, 2)
+        self.serve(queueFiles=self.queues)
+        pods = self.running(self.add_set(1), 2)
+        backlog = self.add_job("backlog", 2, "gate", queue="main")
+        self.gang(backlog, "Waiting")
+        self.stand_ins.clear()
+        spent = {LWS_KEY + "group-restart-budget-exhausted": "true"}
+        for pod in pods:
+            if pod["metadata"]["labels"][LWS_KEY + "worker-index"] == "0":
+                self.api.patch(pod, {"metadata": {"annotations": spent}})
+            failed = {"status": {"phase": "Failed"}}
+            self.api.call("PATCH", path_of(pod) + "/status", failed, STRATEGIC_PATCH)
+        self.running(backlog, 2)
+
     def test_a_group_with_a_random_name_hands_its_nodes_to_its_replacement(self):
         self.add_cluster(2, 2)
         self.serve(queueFiles=self.queues)

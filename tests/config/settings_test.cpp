@@ -41,7 +41,7 @@ TEST(Settings, BuiltInProfilesAreTheDocumentedOnes) {
   EXPECT_FALSE(kueue.preferred_affinity);
   const Profile& standard = *settings.find_profile("default");
   EXPECT_EQ(standard.unconstrained, Algorithm::kLeastFreeCapacity);
-  EXPECT_EQ(standard.slice_remainder, SliceRemainder::kReject);
+  EXPECT_EQ(standard.slice_remainder, SliceRemainder::kSmallerLast);
   EXPECT_EQ(standard.rounds, Rounds::kSequential);
   EXPECT_TRUE(standard.overlapping_flavors);
   for (const Profile& profile : settings.profiles) {

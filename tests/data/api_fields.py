@@ -10,12 +10,13 @@ from pathlib import Path
 ROOTS = [
     ("Pod", "spec", "core/v1", "PodSpec"),
     ("Job", "spec", "batch/v1", "JobSpec"),
+    ("Deployment", "spec.scheduling", "apps/v1", "DeploymentSchedulingConfiguration"),
     ("PodGroup", "spec", "scheduling/v1beta1", "PodGroupSpec"),
     ("ResourceClaim", "spec", "resource/v1", "ResourceClaimSpec"),
     ("ResourceClaim", "status", "resource/v1", "ResourceClaimStatus"),
     ("ResourceSlice", "spec", "resource/v1", "ResourceSliceSpec"),
 ]
-IMPORTS = {"v1": "core/v1", "corev1": "core/v1", "schedulingv1alpha3": "scheduling/v1alpha3"}
+IMPORTS = {"v1": "core/v1", "corev1": "core/v1", "schedulingv1": "scheduling/v1"}
 
 
 @functools.cache

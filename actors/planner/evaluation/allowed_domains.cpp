@@ -2,6 +2,7 @@
 #include "actors/planner/evaluation/allowed_domains.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "actors/planner/evaluation/shared_domain.h"
 #include "model/siblings.h"
@@ -29,12 +30,15 @@ std::optional<SiblingRule> rule_of_claim(const PlanContext& context, const Workl
   return rule;
 }
 
-bool has_untolerated_taint(const PlanContext& context, const topology::NodeRecord& node,
-                           const topology::NodeFilter& filter) {
-  const std::span<const Flavor> flavors = context.definitions->flavors;
-  return !node.usable() || std::all_of(flavors.begin(), flavors.end(), [&](const Flavor& each) {
-    return topology::first_untolerated(node.taints, filter.tolerations, each.record.tolerations) !=
-           nullptr;
+const std::vector<topology::Toleration>& every_toleration() {
+  static const std::vector<topology::Toleration> kAll{
+      {{}, topology::TolerationOperator::kExists, {}, {}, {}}};
+  return kAll;
+}
+
+bool has_labels_of(const FlavorRecord& flavor, const topology::NodeRecord& node) {
+  return std::ranges::all_of(flavor.node_labels, [&](const auto& each) {
+    return node.labels.find(each.first) == each.second;
   });
 }
 
@@ -109,21 +113,16 @@ bool is_confined(const PlanContext& context, const Workload& workload) {
 bool is_selected_node(const PlanContext& context, const PlanQueue& queue,
                       const topology::NodeFilter& filter, topology::NodeId node) {
   const topology::NodeRecord& record = context.worlds->nodes()[topology::index(node)];
-  const auto has_label = [&](const auto& each) {
-    return record.labels.find(each.first) == each.second;
-  };
   const auto has_flavor = [&](FlavorId flavor) {
-    const auto& labels = context.definitions->flavors[index(flavor)].record.node_labels;
-    return std::all_of(labels.begin(), labels.end(), has_label);
+    return has_labels_of(context.definitions->flavors[index(flavor)].record, record);
   };
   const bool is_of_queue =
       std::any_of(queue.groups.begin(), queue.groups.end(), [&](const auto& each) {
         return std::any_of(each.flavors.begin(), each.flavors.end(), has_flavor);
       });
-  static const std::vector<topology::Toleration> kEveryTaint{
-      {{}, topology::TolerationOperator::kExists, {}, {}, {}}};
   return is_of_queue && !context.worlds->cluster().tree_hosts().is_deleted(node) &&
-         topology::test_node(record, filter, kEveryTaint).cause == topology::FilterCause::kNone;
+         topology::test_node(record, filter, every_toleration()).cause ==
+             topology::FilterCause::kNone;
 }
 
 AllowedDomains::AllowedDomains(const PlanContext& context, const Workload& workload,
@@ -135,8 +134,12 @@ AllowedDomains::AllowedDomains(const PlanContext& context, const Workload& workl
       claim_rule_(rule_of_claim(context, workload)),
       repelling_(repelling_rules(context, workload)) {
   const auto add = [&](const SiblingRule& rule) {
-    Counted& counted = rules_.emplace_back(Counted{&rule, count(rule), own_domains(rule)});
-    counted.most = most_siblings(rule, counted.siblings);
+    const EligibleNodes eligible = eligible_nodes(rule);
+    Counted& counted =
+        rules_.emplace_back(Counted{&rule, count(rule, eligible), own_domains(rule)});
+    if (rule.kind == RuleKind::kShare) limit_by_share(counted);
+    if (rule.kind == RuleKind::kSkew)
+      counted.most = fewest_siblings(counted, eligible) + rule.max_skew - 1;
   };
   if (claim_rule_) add(*claim_rule_);
   for (const SiblingRule& rule : workload.sibling_rules) add(rule);
@@ -149,13 +152,14 @@ std::uint64_t AllowedDomains::repelled_by() const {
   return hash;
 }
 
-DomainCounts AllowedDomains::count(const SiblingRule& rule) const {
+DomainCounts AllowedDomains::count(const SiblingRule& rule, const EligibleNodes& eligible) const {
   ClusterCache& cache = *context_.worlds;
-  const NodeOfHost node_of = cache.by_host();
+  const NodeOfHost all_nodes = cache.by_host(), node_of = eligible.among(all_nodes);
   // Most jobs have a ComputeDomain of their own, so it is not worth a tally.
   const bool is_of_claim = claim_rule_ && &rule == &*claim_rule_;
-  DomainCounts counts =
-      is_of_claim ? DomainCounts() : cache.siblings().counts(workload_.namespace_name, rule);
+  DomainCounts counts = is_of_claim
+                            ? DomainCounts()
+                            : cache.siblings().counts(workload_.namespace_name, rule, eligible);
   const auto add = [&](const Workload& other, const Admission& admission, int sign) {
     if (reaches(rule, workload_.namespace_name, other.namespace_name))
       counts.add(rule, other, admission, node_of, sign);
@@ -209,38 +213,71 @@ DomainNames AllowedDomains::own_domains(const SiblingRule& rule) const {
   return own;
 }
 
-std::int64_t AllowedDomains::most_siblings(const SiblingRule& rule,
-                                           const DomainCounts& siblings) const {
-  if (rule.kind == RuleKind::kSkew) return fewest_siblings(rule, siblings) + rule.max_skew - 1;
-  if (rule.kind != RuleKind::kShare) return 0;
-  std::int64_t all = 0;
-  for (const auto& [domain, count] : siblings.entries()) all += count;
-  return all * rule.share / kWholeShare;
-}
-
-/// This is Kubernetes' global minimum, which only looks at eligible domains.
-std::int64_t AllowedDomains::fewest_siblings(const SiblingRule& rule,
-                                             const DomainCounts& siblings) const {
+/// The flavors of the queue count as a part of the pod's node affinity and tolerations.
+EligibleNodes AllowedDomains::eligible_nodes(const SiblingRule& rule) const {
   const std::vector<solver::PodSet>& all = workload_.gang.pod_sets;
   const auto bound =
-      std::find_if(all.begin(), all.end(), [&](const auto& each) { return rule.binds(each.name); });
-  if (bound == all.end() || siblings.entries().empty()) return 0;
-  const topology::NodeFilter& filter = bound->filter;
+      std::ranges::find_if(all, [&](const auto& each) { return rule.binds(each.name); });
+  if (rule.kind != RuleKind::kSkew || bound == all.end()) return {};
+  topology::NodeFilter filter = rule.nodes;
+  filter.tolerations = rule.honors_taints ? bound->filter.tolerations : every_toleration();
+  std::vector<FlavorRecord> flavors;
+  for (const PlanGroup& group : queue_.groups) {
+    for (const FlavorId each : group.flavors)
+      flavors.push_back(context_.definitions->flavors[index(each)].record);
+  }
+  std::string key = "\n" + queue_.name + (rule.honors_affinity ? " +" : " -") +
+                    (rule.honors_taints ? "+" : "-") + filter.key();
+  return {std::move(key), [filter, flavors, needs_labels = rule.honors_affinity,
+                           needs_health = rule.honors_taints](const topology::NodeRecord& node) {
+            return (node.usable() || !needs_health) &&
+                   std::ranges::any_of(flavors, [&](const FlavorRecord& each) {
+                     return (!needs_labels || has_labels_of(each, node)) &&
+                            topology::test_node(node, filter, each.tolerations).cause ==
+                                topology::FilterCause::kNone;
+                   });
+          }};
+}
+
+void AllowedDomains::limit_by_share(Counted& counted) const {
+  const SiblingRule& rule = *counted.rule;
+  const auto share_of = [&](std::int64_t all) { return all * rule.share / kWholeShare; };
+  if (rule.parent.empty()) {
+    counted.most = share_of(
+        std::ranges::fold_left(counted.siblings.entries() | std::views::values, 0L, std::plus()));
+    return;
+  }
+  SiblingRule above = rule;
+  above.level = rule.parent;
+  const DomainCounts in_parents = count(above);
+  ClusterCache& cache = *context_.worlds;
+  const LabelDomains::ByDomain& nodes = *cache.label_domains().of(rule.level, cache.nodes());
+  for (const Symbol domain : counted.siblings.entries() | std::views::keys) {
+    const auto own = nodes.find(domain);
+    if (own == nodes.end()) continue;
+    const topology::NodeRecord& node = cache.nodes()[topology::index(own->second[0])];
+    if (const auto parent = node.labels.find(rule.parent))
+      counted.most_by_parent.add(domain, share_of(in_parents.at(*parent)));
+  }
+}
+
+/// This is Kubernetes' global minimum.
+std::int64_t AllowedDomains::fewest_siblings(const Counted& counted,
+                                             const EligibleNodes& eligible) const {
+  const SiblingRule& rule = *counted.rule;
+  if (!eligible.test || counted.siblings.entries().empty()) return 0;
+  ClusterCache& cache = *context_.worlds;
   const auto is_eligible = [&](topology::NodeId node) {
-    const topology::NodeRecord& record = context_.worlds->nodes()[topology::index(node)];
-    return !(rule.honors_taints && has_untolerated_taint(context_, record, filter)) &&
-           is_selected_node(context_, queue_,
-                            rule.honors_affinity ? filter : topology::NodeFilter(), node);
+    return !cache.cluster().tree_hosts().is_deleted(node) &&
+           eligible.test(cache.nodes()[topology::index(node)]);
   };
-  const std::string key = queue_.name + (rule.honors_affinity ? " +" : " -") +
-                          (rule.honors_taints ? "+" : "-") + filter.key();
-  const std::vector<Symbol>& eligible = context_.worlds->label_domains().passing(
-      rule.level, context_.worlds->nodes(), key, is_eligible);
-  if (std::ssize(eligible) < std::max<std::int64_t>(1, rule.min_domains) ||
-      eligible.size() > siblings.entries().size())
+  const std::vector<Symbol>& domains =
+      cache.label_domains().passing(rule.level, cache.nodes(), eligible.key, is_eligible);
+  if (std::ssize(domains) < std::max<std::int64_t>(1, rule.min_domains) ||
+      domains.size() > counted.siblings.entries().size())
     return 0;
   std::int64_t fewest = INT64_MAX;
-  for (const Symbol domain : eligible) fewest = std::min(fewest, siblings.at(domain));
+  for (const Symbol domain : domains) fewest = std::min(fewest, counted.siblings.at(domain));
   return fewest;
 }
 
@@ -253,8 +290,8 @@ void AllowedDomains::add_limit(const Counted& counted, std::int64_t most, Confin
   }
   DomainLimit limit{&rule, std::vector<Symbol>(counted.siblings.entries().size())};
   auto end = limit.domains.begin();
-  for (const auto& [domain, count] : counted.siblings.entries()) {
-    if (count > most) *end++ = domain;
+  for (const DomainCounts::Entry& each : counted.siblings.entries()) {
+    if (counted.is_over(each, most)) *end++ = each.first;
   }
   limit.domains.erase(end, limit.domains.end());
   if (!counted.own.empty())
@@ -327,8 +364,8 @@ std::vector<SiblingCensus> AllowedDomains::census() const {
     SiblingCensus& census =
         all.emplace_back(SiblingCensus{rule_text(*each.rule), each.rule->is_required});
     for (const auto& [domain, count] : each.siblings.entries())
-      census.domains.push_back(
-          {shown_name(context_, each.rule->level, domain), count, joins || count <= each.most});
+      census.domains.push_back({shown_name(context_, each.rule->level, domain), count,
+                                joins || !each.is_over({domain, count}, each.most)});
     std::sort(census.domains.begin(), census.domains.end(),
               [](const auto& a, const auto& b) { return a.name < b.name; });
   }

@@ -59,14 +59,20 @@ class AllowedDomains {
     const SiblingRule* rule = nullptr;
     DomainCounts siblings = {};
     DomainNames own = {};
-    std::int64_t most = 0;  // A domain with more siblings is closed.
+    std::int64_t most = 0;             // A domain with more siblings is closed.
+    DomainCounts most_by_parent = {};  // These domains stay open up to so many, if that is more.
     std::optional<Symbol> roomy_domain = {};
+
+    bool is_over(const DomainCounts::Entry& domain, std::int64_t limit) const {
+      return domain.second > limit && domain.second > most_by_parent.at(domain.first);
+    }
   };
 
-  DomainCounts count(const SiblingRule& rule) const;
+  DomainCounts count(const SiblingRule& rule, const EligibleNodes& eligible = {}) const;
   DomainNames own_domains(const SiblingRule& rule) const;
-  std::int64_t most_siblings(const SiblingRule& rule, const DomainCounts& siblings) const;
-  std::int64_t fewest_siblings(const SiblingRule& rule, const DomainCounts& siblings) const;
+  EligibleNodes eligible_nodes(const SiblingRule& rule) const;
+  void limit_by_share(Counted& counted) const;
+  std::int64_t fewest_siblings(const Counted& counted, const EligibleNodes& eligible) const;
   static void add_limit(const Counted& counted, std::int64_t most, Confinement& limits);
 
   const PlanContext& context_;

@@ -33,8 +33,11 @@ PodCounts::PodCounts(const Workload& workload, bool partial, topology::SliceRema
       least =
           std::clamp<std::int64_t>(*pod_set.min_count, 0, std::max<std::int64_t>(0, pod_set.count));
     }
-    const std::int64_t unit =
-        remainder == topology::SliceRemainder::kSmallerLast ? 1 : slice_size_of(workload.gang, i);
+    // A gang that asks for whole slices also gets whole slices if it starts with fewer pods.
+    const std::int64_t slice = slice_size_of(workload.gang, i);
+    const bool has_smaller_last =
+        remainder == topology::SliceRemainder::kSmallerLast && pod_set.count % slice != 0;
+    const std::int64_t unit = has_smaller_last ? 1 : slice;
     // Kueue cuts a count into whole slices as it places it: every count is tried.
     const bool whole = least < pod_set.count || remainder == topology::SliceRemainder::kReject;
     std::int64_t most = pod_set.count;

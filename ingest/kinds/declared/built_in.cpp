@@ -117,23 +117,57 @@ spec:
         - path: $role.spec.leaderWorkerTemplate.subGroupPolicy
         - path: $role.metadata.labels["kueue.x-k8s.io/queue-name"]
         subgroups:
-        - repeatPath: $role.spec.replicas
+        - &replica
+          repeatPath: $role.spec.replicas
           componentName: "{$role.name}-replica-{$index}"
+          when: [{path: "$role.subRoles[0].name", operator: DoesNotExist}]
           exclusivePath:
+          - $role.spec.placementPolicy.topology
           - $role.metadata.annotations["leaderworkerset.sigs.k8s.io/exclusive-topology"]
+          requiredTopologyConstraintsPath:
+          - $role.spec.scheduling.replica.schedulingConstraints.topology[0].key
+          computeDomains:
+          - &of_slice
+            name: slice
+            when:
+            - path: .metadata.annotations["disaggregatedset.x-k8s.io/auto-compute-domain"]
+              operator: In
+              values: [enabled]
+            - path: $role.metadata.annotations["disaggregatedset.x-k8s.io/auto-compute-domain"]
+              operator: NotIn
+              values: [disabled]
+          - name: "{$role.name}-replica-{$index}"
+            when: &of_replica
+            - path: $role.metadata.annotations["leaderworkerset.sigs.k8s.io/auto-compute-domain"]
+              operator: In
+              values: [enabled]
           subgroups:
-          - componentName: "{$role.name}-replica-{$index}-leader"
+          - &leader
+            componentName: "{$role.name}-replica-{$index}-leader"
             podClassifier: {}
             replicasPath: 1
             templatePath:
             - $role.spec.leaderWorkerTemplate.leaderTemplate
             - $role.spec.leaderWorkerTemplate.workerTemplate
-          - componentName: "{$role.name}-replica-{$index}-workers"
+          - &workers
+            componentName: "{$role.name}-replica-{$index}-workers"
             when: [{path: [$role.spec.leaderWorkerTemplate.size, 1], operator: NotIn, values: [1]}]
             podClassifier: {}
             replicasPath: $role.spec.leaderWorkerTemplate.size
             without: 1
             templatePath: $role.spec.leaderWorkerTemplate.workerTemplate
+        - <<: *replica
+          foreach: $role.subRoles[] as $part
+          repeatPath: $part.replicas
+          componentName: "{$role.name}-{$part.name}-replica-{$index}"
+          when: []
+          notHonoured: [{path: $part.scaling.mode, operator: In, values: [External]}]
+          computeDomains:
+          - *of_slice
+          - {name: "{$role.name}-{$part.name}-replica-{$index}", when: *of_replica}
+          subgroups:
+          - {<<: *leader, componentName: "{$role.name}-{$part.name}-replica-{$index}-leader"}
+          - {<<: *workers, componentName: "{$role.name}-{$part.name}-replica-{$index}-workers"}
     - <<: *slice
       when: [{path: .spec.placementPolicy.type, operator: In, values: *exclusive}]
       exclusivePath: .spec.placementPolicy.topology

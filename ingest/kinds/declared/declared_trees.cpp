@@ -69,7 +69,7 @@ class TreeBuilder {
     of_group_.clear();
     DeclaredTree tree;
     tree.gang.interface = scope_.document.name;
-    tree.gang.group = name_of(rule);
+    tree.gang.group = name_of(rule.name);
     shape_ = tree.shape = std::make_shared<GangShape>();
     // Pods say what is true. Templates stand for them until there are any.
     templated_ = in_.pods.empty() && has_templates(rule);
@@ -105,17 +105,17 @@ class TreeBuilder {
     return found.datum.as_flag() == true;
   }
 
-  std::string name_of(const GroupRule& rule) {
+  std::string name_of(const PathList& parts) {
     std::string written;
-    for (const Path& part : rule.name.paths) {
-      const Scope::Found found = scope_.value(rule.name, part);
+    for (const Path& part : parts.paths) {
+      const Scope::Found found = scope_.value(parts, part);
       if (found.datum.is_null())
-        scope_.refuse(rule.name, found, "NameMissing", "Required value: it names a group");
-      written += scope_.text(rule.name, found);
+        scope_.refuse(parts, found, "NameMissing", "Required value: it names a group");
+      written += scope_.text(parts, found);
     }
     std::string name = cleaned_name(written);
     if (name.empty() || name == "default")
-      scope_.refuse(rule.name, {}, "ReservedName",
+      scope_.refuse(parts, {}, "ReservedName",
                     "Invalid value: " + ingest::in_quotes(written) +
                         ": a name needs a letter or digit, and must not be \"default\"");
     return name;
@@ -148,10 +148,8 @@ class TreeBuilder {
         in_.not_honoured.push_back(
             "field " + scope_.field(found->path ? found->path : condition.path.paths.data()));
     }
-    if (rule.subgroups.empty()) {
-      fill_leaf(rule, group);
-      return true;
-    }
+    const std::size_t first_role = shape_->roles.size();
+    if (rule.subgroups.empty()) fill_leaf(rule, group);
     make_room(group.children, rule.subgroups.size());
     for (const GroupRule& below : rule.subgroups) {
       scope_.for_each(below.each, [&](std::size_t left) {
@@ -161,8 +159,26 @@ class TreeBuilder {
         scope_.repeat(below.repeat, [&] { add_child(below, group); });
       });
     }
-    if (!group.children.empty()) group.min_children = scope_.count(rule.minimum);
-    return !group.children.empty();
+    if (!rule.subgroups.empty() && !group.children.empty())
+      group.min_children = scope_.count(rule.minimum);
+    add_compute_domain(rule, std::span(shape_->roles).subspan(first_role));
+    return rule.subgroups.empty() || !group.children.empty();
+  }
+
+  /// An entry further down has come first.
+  void add_compute_domain(const GroupRule& rule, std::span<PodRole> roles) {
+    const auto chosen = std::ranges::find_if(rule.compute_domains, [&](const auto& each) {
+      return std::ranges::all_of(each.when,
+                                 [&](const auto& test) { return scope_.test(test).has_value(); });
+    });
+    if (!templated_ || chosen == rule.compute_domains.end()) return;
+    const std::string name = name_of(chosen->name);
+    for (PodRole& role : roles) {
+      if (role.pods.request.get(topology::gpu_resource()) == 0) continue;
+      change_resources(in_, role, [&](PodResources& resources) {
+        if (resources.needs.compute_domain.empty()) resources.needs.compute_domain = name;
+      });
+    }
   }
 
   void add_child(const GroupRule& rule, GroupDraft& parent) {
@@ -170,7 +186,7 @@ class TreeBuilder {
     std::vector<ValueSource>& sources = scope_.sources;
     const std::size_t noted = sources.size();
     GroupDraft child;
-    child.name = name_of(rule);
+    child.name = name_of(rule.name);
     if (!fill(rule, child)) return sources.resize(noted);
     claim(subgroup_names_, rule, child.name);
     if (!rule.repeat.empty()) child.replica = child.name;

@@ -29,9 +29,10 @@ constexpr const char* kOfLeaves[] = {
 constexpr const char* kOfInner[] = {"minSubGroups", "minSubGroupsPath"};
 
 FieldNames group_fields(bool top) {
-  FieldNames names = with_levels({top ? "name" : "componentName", "foreach", "skipIfPath",
-                                  "podClassifier", "subgroups", "topology", "topologyPath",
-                                  "repeatPath", "when", "notHonoured", "exclusivePath"});
+  FieldNames names =
+      with_levels({top ? "name" : "componentName", "foreach", "skipIfPath", "podClassifier",
+                   "subgroups", "topology", "topologyPath", "repeatPath", "when", "notHonoured",
+                   "exclusivePath", "computeDomains"});
   names.insert(names.end(), std::begin(kOfLeaves), std::end(kOfLeaves));
   names.insert(names.end(), std::begin(kOfInner), std::end(kOfInner));
   if (top)
@@ -169,10 +170,7 @@ class InterfaceCompiler {
     sources_.resize(variables_.size());
     if (!rule.repeat.empty()) variables_.insert(variables_.end(), {"", "index"});
     sources_.resize(variables_.size());
-    const Written name =
-        at[top ? "name" : "componentName"].needed("a name, a path, or text with {paths}");
-    rule.name =
-        noted(name.holding(name.parsed(parse_template(name.text(), variables_))), Gives::kText);
+    rule.name = name_template(at[top ? "name" : "componentName"]);
     const std::vector<Written> below = at["subgroups"].list();
     check_places(at, below.empty(), top);
     rule.skip_if = paths(at["skipIfPath"], Gives::kFlag);
@@ -181,6 +179,8 @@ class InterfaceCompiler {
     rule.classifier = classifier(at["podClassifier"]);
     rule.levels = levels(at);
     rule.exclusive = paths(at["exclusivePath"], Gives::kText);
+    for (const Written& each : at["computeDomains"].list())
+      rule.compute_domains.push_back(compute_domain(each));
     rule.group_by = paths(at["groupBy"], Gives::kText, PathUse::kPod);
     rule.queue = paths(at["queuePath"], Gives::kText, PathUse::kOwners);
     rule.priority_class = paths(at["priorityClassPath"], Gives::kText, PathUse::kOwners);
@@ -221,6 +221,16 @@ class InterfaceCompiler {
                            "a list of values with In and NotIn, and absent otherwise");
     }
     return rules;
+  }
+
+  PathList name_template(const Written& at) {
+    const Written name = at.needed("a name, a path, or text with {paths}");
+    return noted(name.holding(name.parsed(parse_template(name.text(), variables_))), Gives::kText);
+  }
+
+  ComputeDomainRule compute_domain(const Written& at) {
+    at.map({"name", "when"});
+    return {name_template(at["name"]), conditions(at["when"])};
   }
 
   RequestRule request(const Written& at) {

@@ -63,6 +63,11 @@ struct SegmentRule {
   LevelRule levels;
 };
 
+struct ComputeDomainRule {
+  PathList name;  // the parts of its template
+  std::vector<ConditionRule> when;
+};
+
 /// An entry of podGroups or of subgroups.
 struct GroupRule {
   PathList each, repeat, skip_if;
@@ -71,6 +76,7 @@ struct GroupRule {
   ClassifierRule classifier;
   LevelRule levels;
   PathList exclusive;
+  std::vector<ComputeDomainRule> compute_domains;
   PathList minimum;  // pods of a leaf, else children
   std::vector<GroupRule> subgroups;
 

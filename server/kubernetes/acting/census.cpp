@@ -14,6 +14,13 @@ std::int64_t sum_of(const std::vector<std::int64_t>& counts) {
   return std::reduce(counts.begin(), counts.end());
 }
 
+std::int64_t spare_failures_of(const Mirror& mirror, const Job& job) {
+  if (!job.control->runs_as_jobset) return job.spare_failures;
+  const Job* set = mirror.job(job.name.namespace_name,
+                              {"jobset.x-k8s.io/v1alpha2", "JobSet", job.name.name, ""});
+  return set == nullptr ? 0 : set->spare_failures;
+}
+
 std::int64_t least_pods_of(const core::Workload& workload) {
   return workload.gang.is_tree() ? workload.gang.groups[0].min_pods : workload.total_pods();
 }
@@ -297,7 +304,8 @@ core::GangCondition condition_of(const Mirror& mirror, const core::WorkloadState
       std::any_of(pods.unbound.begin(), pods.unbound.end(),
                   [&](const Pod* pod) { return !can_reach_its_node(mirror, *pod); });
   out.can_suspend = job != nullptr;
-  out.recall_fails_job = job != nullptr && std::ssize(pods.unbound) > job->spare_failures;
+  out.recall_fails_job =
+      job != nullptr && std::ssize(pods.unbound) > spare_failures_of(mirror, *job);
   out.has_added_pods = progress.ran && pods.bound >= progress.size;
   if (workload.is_made_of_pods()) add_member_rules(mirror, slots, out);
   // Its controller may be unable to create a pod, for example because of a ResourceQuota.

@@ -65,10 +65,20 @@ Request release_request(const Pod& pod, const std::string& node,
     body["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
         ["nodeSelectorTerms"] = terms_for(pod, node);
   if (body.contains("spec")) return to_pod("patch", pod, "", body, kMergePatch);
-  body["metadata"].update({{"name", pod.name.name}, {"uid", pod.uid}});
-  body.update(
-      {{"apiVersion", "v1"}, {"kind", "Binding"}, {"target", {{"kind", "Node"}, {"name", node}}}});
-  return to_pod("create", pod, "/binding", body);
+  return binding_request(pod, node, annotations);
+}
+
+Request binding_request(const Pod& pod, const std::string& node,
+                        const std::map<std::string, std::string>& annotations) {
+  return to_pod("create", pod, "/binding",
+                {{"apiVersion", "v1"},
+                 {"kind", "Binding"},
+                 {"metadata",
+                  {{"name", pod.name.name},
+                   {"uid", pod.uid},
+                   {"resourceVersion", pod.version},
+                   {"annotations", annotations}}},
+                 {"target", {{"kind", "Node"}, {"name", node}}}});
 }
 
 Request fence_request(const Pod& pod, std::int64_t term) {

@@ -17,6 +17,9 @@ namespace tessera::kubernetes {
 Request release_request(const Pod& pod, const std::string& node,
                         const std::map<std::string, std::string>& annotations,
                         std::span<const topology::Toleration> tolerations);
+Request binding_request(const Pod& pod, const std::string& node,
+                        const std::map<std::string, std::string>& annotations = {});
+
 /// Gives the pod a new version, so that no release that is still on its way can arrive.
 Request fence_request(const Pod& pod, std::int64_t term);
 /// Gives the pod of that name a new version, whichever pod it is.

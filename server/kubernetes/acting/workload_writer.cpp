@@ -4,6 +4,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/objects/pod_flavors.h"
 #include "server/kubernetes/acting/pod_place.h"
+#include "server/kubernetes/reading/constraints.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -215,6 +216,19 @@ void WorkloadWriter::release(const SlotTracker& slots, const core::Admission& he
     if (review.steps[i] == kRelease && !calls_.is_under_way(pod.uid) && is_current(pod) &&
         may_send(pod.uid, pod.seen))
       release(pod, slots, held, i);
+  }
+  bind_misjudged_pods(slots);
+}
+
+/// kube-scheduler tests the spread last among the filters that such a pod needs, so the message
+/// shows that the node has passed all others.
+void WorkloadWriter::bind_misjudged_pods(const SlotTracker& slots) {
+  for (const Pod* pod : slots.pods()) {
+    if (pod->has_min_domains && pod->runs() && !pod->bound &&
+        pod->trouble.contains("didn't match pod topology spread constraints") &&
+        !pod->trouble.contains("missing required label") &&
+        can_be_bound(*pod, shared_.mirror.nodes()) && may_send(pod->uid, pod->seen))
+      calls_.send(pod->uid, {binding_request(*pod, pod->node), &pod_resource(), pod->name});
   }
 }
 

@@ -62,6 +62,7 @@ class WorkloadWriter {
   bool may_send(const std::string& purpose, std::uint64_t seen);
   void release(Pod& pod, const SlotTracker& slots, const core::Admission& held,
                std::size_t position);
+  void bind_misjudged_pods(const SlotTracker& slots);
   bool nominate(const SlotTracker& slots, bool together);
   void clear_nodes(const SlotTracker& slots);
   void note_start(const Answer& answer, const char* what);

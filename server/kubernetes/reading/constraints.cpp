@@ -12,6 +12,7 @@
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/node_filter_reader.h"
 #include "ingest/objects/pod_needs.h"
+#include "ingest/objects/sibling_terms.h"
 #include "server/api/api_json.h"
 #include "server/objects/canonical_text.h"
 #include "topology/nodes/device_sets.h"
@@ -83,6 +84,11 @@ class ConstraintReader {
         return refuse(ingest::kSpreadRefusal);
       if (!is_by_host) sibling_rules_.emplace_back(core::SiblingRule::Kind::kSkew, key);
     }
+  }
+
+  /// The copy of a pod shows neither its volumes nor who offers its devices.
+  void read_needs_for_spread(const Pod& pod) {
+    needs_kube_scheduler_ = pod.has_min_domains && !can_be_bound(pod, around_.nodes);
   }
 
   /// The scheduler does not learn of an owner whose kind it cannot read.
@@ -198,11 +204,12 @@ class ConstraintReader {
 
   /// `path` leads to the pod's spec.
   void write(const std::string& path, live::Manifest& copy) const {
-    if (shared_.is_null() || copy.body.spec.empty()) return;
+    if ((shared_.is_null() && !needs_kube_scheduler_) || copy.body.spec.empty()) return;
     try {
       Json all = api::json_of("{" + copy.body.spec.substr(1) + "}");
       Json& spec = all.at(Json::json_pointer(path));
-      node_terms_in(spec) = both_terms(node_terms_in(spec), shared_);
+      if (spec.contains("topologySpreadConstraints")) mark_spread_constraints(spec);
+      if (!shared_.is_null()) node_terms_in(spec) = both_terms(node_terms_in(spec), shared_);
       const std::string text = api::text_of(all);
       copy.body.spec = "," + text.substr(1, text.size() - 2);
     } catch (const Json::exception&) {
@@ -230,6 +237,16 @@ class ConstraintReader {
     const ingest::WorkloadKind* kind = ingest::find_workload_kind(
         ingest::split_api_version(owner["apiVersion"].text()).group, owner["kind"].text());
     return !is_in_group() && (!owner || (kind != nullptr && kind->owns == ingest::Owns::kPods));
+  }
+
+  void mark_spread_constraints(Json& spec) const {
+    const Json written{
+        {"nodeSelector", api::at(spec, "nodeSelector")},
+        {"affinity", {{"nodeAffinity", api::at(api::at(spec, "affinity"), "nodeAffinity")}}}};
+    for (Json& each : spec["topologySpreadConstraints"]) {
+      each[ingest::kWrittenSpecKey] = written;
+      if (needs_kube_scheduler_) each[ingest::kNeedsKubeSchedulerKey] = true;
+    }
   }
 
   void refuse(std::string why) {
@@ -273,6 +290,7 @@ class ConstraintReader {
   Value pod_;
   std::string labels_, refusal_, repelled_by_;
   Json shared_, own_;
+  bool needs_kube_scheduler_ = false;
   std::vector<std::pair<core::SiblingRule::Kind, std::string>> sibling_rules_;
 };
 
@@ -304,11 +322,18 @@ void find_templates(Value at, const std::string& path, std::int64_t pods,
 
 }  // namespace
 
+bool can_be_bound(const Pod& pod, const NodeRoom& nodes) {
+  return !pod.needs_kube_scheduler && std::ranges::none_of(pod.request, [&](const auto& each) {
+    return each.value > 0 && nodes.devices().is_extended_resource(each.resource.view());
+  });
+}
+
 live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value object,
                                const Trim& trim) {
   ConstraintReader constraints(around, pod.name, pod.name.key(), object);
   constraints.read_spread();
   if (!pod.released() && !has_ended(object)) {
+    constraints.read_needs_for_spread(pod);
     constraints.read_shared_gpus();
     if (pod.unread_owner) constraints.read_level_of_lone_pod(*pod.unread_owner);
     if (pod.binds) constraints.refuse_binding(needs_of_kube_scheduler(object));

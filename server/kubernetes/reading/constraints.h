@@ -25,6 +25,10 @@ struct Surroundings {
   bool has_locks = true;  // The profile has podConstraints.
 };
 
+/// Takes a pod that `has_min_domains`. Returns true if Tessera can bind it in place of
+/// kube-scheduler.
+bool can_be_bound(const Pod& pod, const NodeRoom& nodes);
+
 /// Returns the copy of an object. Its argument says why the object cannot start, or is empty.
 using Trim = std::function<live::Manifest(const std::string& refusal)>;
 

@@ -522,9 +522,7 @@ void Mirror::feed_pod(Pod& pod, Value object, std::optional<live::Manifest>& for
   if (!observes && yielding_.is_candidate(pod, object))
     return yielding_.put(pod, object, trimmed_pod(pod, object, {}));
   yielding_.erase(pod.name);
-  // A pod that has succeeded still counts towards the size of its pod group.
-  const bool counts = has_ended(object) ? (pod.managed || observes) &&
-                                              !ingest::kueue_pod_group(object["metadata"]).empty()
+  const bool counts = has_ended(object) ? (pod.managed || observes) && outlasts_its_end(object)
                                         : pod.managed || pod.bound || observes;
   // This finds out why Tessera could not bind it.
   if (pod.awaits_workload && pod.binds)

@@ -8,8 +8,10 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/timestamp.h"
+#include "ingest/objects/job_parts.h"
 #include "ingest/objects/pod_request.h"
 #include "ingest/objects/pod_template.h"
+#include "ingest/objects/sibling_terms.h"
 #include "ingest/objects/volumes.h"
 #include "server/objects/object.h"
 
@@ -68,6 +70,12 @@ void read_managed(Value object, Pod& pod) {
   for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
     if (owner["controller"].text() == "true") pod.controller = owner["uid"].text();
   }
+  for (Value each = object["spec"]["topologySpreadConstraints"].first(); each; each = each.next())
+    pod.has_min_domains = pod.has_min_domains || ingest::misjudges_restricted_pod(each);
+  pod.needs_kube_scheduler =
+      pod.has_min_domains &&
+      (!needs_of_kube_scheduler(object).empty() ||
+       !ingest::volume_claims(object["metadata"], object["spec"], true).empty());
   if (!pod.released()) return;
   pod.rejected = has_ended(object) && is_reason_of_rejection(status["reason"].text());
   pod.record = annotations[kGangAnnotation].text();
@@ -133,6 +141,11 @@ bool is_own_gate(std::string_view name, bool of_predecessor) {
 bool has_ended(Value pod) {
   const std::string_view phase = pod["status"]["phase"].text();
   return phase == "Succeeded" || phase == "Failed";
+}
+
+bool outlasts_its_end(Value pod) {
+  return !ingest::kueue_pod_group(pod["metadata"]).empty() ||
+         pod["metadata"]["annotations"][ingest::annotation::kLwsSpent];
 }
 
 bool has_our_gate(Value gates) {

@@ -81,7 +81,10 @@ struct Pod {
   std::shared_ptr<const core::Origin> unread_owner;  // No rule or document reads its controller.
   bool rejected = false;                             // Its kubelet has failed it at admission.
   bool can_succeed = false;
-  bool may_be_forced = false;  // Its annotation allows a deletion by force.
+  /// kube-scheduler may refuse it once it is restricted to one node (misjudges_restricted_pod()).
+  bool has_min_domains = false;
+  bool needs_kube_scheduler = false;  // This is set only with `has_min_domains`.
+  bool may_be_forced = false;         // Its annotation allows a deletion by force.
   /// This is the hash of what its spec asks of the labels and devices of nodes, or 0 if nothing.
   std::uint32_t selectors = 0;
   bool runs_in_turn = false;  // It got its slot while its Job had more completions than pods.
@@ -142,6 +145,9 @@ Pod pod_of(const Name& name, reader::Value object, const std::string& scheduler_
            KueueView kueue = {});
 
 bool has_ended(reader::Value pod);
+/// A pod that has ended still counts towards the size of its pod group, or shows that its group of
+/// a LeaderWorkerSet will not restart.
+bool outlasts_its_end(reader::Value pod);
 /// Kueue's gates count as Tessera's in a gang that Tessera has taken over.
 bool is_own_gate(std::string_view name, bool of_predecessor);
 bool has_our_gate(reader::Value gates);

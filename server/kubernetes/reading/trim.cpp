@@ -6,11 +6,14 @@
 #include <initializer_list>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/fields/api_names.h"
 #include "ingest/fields/conditions.h"
+#include "ingest/fields/field_tables.h"
 #include "ingest/fields/timestamp.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/node_features.h"
+#include "ingest/objects/quota_groups.h"
 #include "model/slots.h"
 #include "server/kubernetes/reading/read_texts.h"
 #include "topology/nodes/integer.h"
@@ -87,9 +90,28 @@ Extent declared_extent(const Trimming& how, std::string_view kind, std::string_v
   return how.declared == nullptr ? Extent::kNothing : how.declared->extent_of(kind, key);
 }
 
+/// Appends a field that no table has, so that it gets its warning. Of its texts, only those stay
+/// that could be a topology level.
+void append_unknown(Value value, std::string& out) {
+  const auto may_be_level = [](std::string_view text) {
+    return ingest::is_label_key(text) && (text.contains('/') || topology::AskedText(text).symbol());
+  };
+  std::string texts;
+  for (std::vector open{value}; !open.empty();) {
+    const Value at = open.back();
+    open.pop_back();
+    for (Value each = at.first(); each; each = each.next()) open.push_back(each);
+    if (at.is(Type::kString) && may_be_level(at.text()))
+      texts += (texts.empty() ? "" : ",") + live::json_string(at.text());
+  }
+  out += "," + live::json_string(value.key()) + ":[" + texts + "]";
+}
+
 /// Appends a field of a job like append_kept(), without the texts that nothing reads. Maps and
 /// lists stay even if they are empty then, because some readers only ask whether a field exists.
-void append_read(const Place& place, std::string_view kind, const Trimming& how, std::string& out) {
+/// `known` has the fields of the map that it is in, or of the items of its list. It may be null.
+void append_read(const Place& place, std::string_view kind, const ingest::FieldTree* known,
+                 const Trimming& how, std::string& out) {
   const Value value = place.value;
   const bool is_item = place.parent.is(Type::kSequence), is_list = value.is(Type::kSequence);
   const std::string_view key = is_item ? place.list : value.key();
@@ -99,6 +121,11 @@ void append_read(const Place& place, std::string_view kind, const Trimming& how,
   if (is_gate_of_predecessor || (declared == Extent::kNothing && !is_read_of_containers(place)))
     return;
   const Extent extent = std::max(declared, built_in_extent(kind, key));
+  if (known != nullptr && !is_item) {
+    const ingest::FieldTree::Field* field = known->find(key);
+    if (field == nullptr && declared == Extent::kNothing) return append_unknown(value, out);
+    known = field == nullptr ? nullptr : field->below.get();
+  }
   if (value.is(Type::kString) && extent == Extent::kNothing) return;
   out += ',';
   if (!is_item) {
@@ -108,7 +135,8 @@ void append_read(const Place& place, std::string_view kind, const Trimming& how,
   if (value.size() == 0 || extent == Extent::kAllBelow) return live::append_json(value, out);
   const std::size_t first = out.size();
   for (Value each = value.first(); each; each = each.next())
-    append_read({value, each, is_list ? key : place.list, !is_list && is_item}, kind, how, out);
+    append_read({value, each, is_list ? key : place.list, !is_list && is_item}, kind, known, how,
+                out);
   if (out.size() == first) out += ',';
   out[first] = is_list ? '[' : '{';  // in place of the first comma
   out += is_list ? ']' : '}';
@@ -313,13 +341,19 @@ live::Manifest trimmed(const Resource& resource, Value object, const Trimming& h
   };
   for (Value each = object.first(); each; each = each.next()) {
     if (is_one_of(each.key(), {"apiVersion", "kind", "metadata", "status"})) continue;
-    is_job ? append_read({{}, each}, resource.kind, how, out.body.spec)
+    is_job ? append_read({{}, each}, resource.kind,
+                         ingest::field_tree_of(resource.stored->reader.table), how, out.body.spec)
            : append_kept({{}, each}, keeps, out.body.spec);
   }
   if (resource.stored->is_workload()) {
     append_all(object["status"], out.body.status);
   } else if (!resource.stored->built_in) {
-    if (object["status"]) append_read({{}, object["status"]}, resource.kind, how, out.body.status);
+    if (object["status"])
+      append_read({{}, object["status"]}, resource.kind, nullptr, how, out.body.status);
+  } else if (const Value quotas = ingest::effective_quotas(object)) {
+    out.body.status = R"(,"status":{"effectiveQuotas":{"resourceGroups":)";
+    live::append_json(quotas["resourceGroups"], out.body.status);
+    out.body.status += "}}";
   } else if (resource.kind == "LocalQueue") {
     std::string status;
     append_all(object["status"]["fairSharing"], status);

@@ -56,6 +56,12 @@ TEST_F(KaiActions, AVictimIsPreemptibleAndHasHadItsMinimumRunTime) {
   EXPECT_EQ(evictions(config::kPreempt), "");
 }
 
+TEST_F(KaiActions, AGangThatIsNotSafeToDisruptIsNotMovedButPreempted) {
+  workload("a").is_unmovable = workload("b").is_unmovable = true;
+  EXPECT_EQ(evictions(config::kConsolidate), "");
+  EXPECT_EQ(evictions(config::kPreempt), "a Preempt");
+}
+
 TEST_F(KaiActions, APreemptorWaitsForItsDelay) {
   workload("new").created = 50;
   workload("new").preemption_delay = 51;

@@ -142,6 +142,46 @@ TEST(Spreading, NeedsALevelThatKeepsEachReplicaInOneDomain) {
   EXPECT_THAT(answer.out + answer.err, HasSubstr("at least as narrow as rack"));
 }
 
+TEST(Spreading, TheShareOfARackIsOneOfItsBlock) {
+  const auto node = [](const std::string& rack) {
+    json made = json::parse(object("v1", "Node", rack + "-n01", json::object()));
+    made["metadata"]["labels"] = {
+        {"block", "b2"}, {"rack", rack}, {"kubernetes.io/hostname", rack + "-n01"}};
+    made["status"] = json::parse(R"({"allocatable": {"nvidia.com/gpu": "16", "pods": "9"},
+                                     "conditions": [{"type": "Ready", "status": "True"}]})");
+    return made.dump() + "\n";
+  };
+  // The only rack of a block has all of its siblings, so it takes one replica.
+  EXPECT_EQ(pods_by_rack({.racks = {8}, .gangs = set_of(4, spread("0.5")), .state = node("r2")}),
+            (Counts{{"r1", 2}, {"r2", 2}}));
+}
+
+TEST(Spreading, APreferredRuleForALevelThatTheTopologyLacksIsSkipped) {
+  for (const auto& [mode, exit] : {std::pair("Preferred", 0), {"Required", kInvalid}}) {
+    Annotations rule = spread("0.5", mode);
+    json value = json::parse(rule[kSpreading]);
+    value["rules"][0]["topologyKey"] = "shelf";
+    rule[kSpreading] = value.dump();
+    EXPECT_EQ((TreeScene{{8}, set_of(2, rule)}.run({"schedule"}).exit), exit);
+  }
+}
+
+TEST(SpreadConstraint, OverHostnamesAllowsSeveralPodsOnANode) {
+  const auto placed = [](const std::string& fields, const std::string& more = "") {
+    const std::string spec =
+        R"({"containers": [{"name": "m", "resources": {"limits": {"nvidia.com/gpu": "1"}}}],
+      "topologySpreadConstraints": [{"topologyKey": "kubernetes.io/hostname", "maxSkew": 1,
+      "labelSelector": {"matchLabels": {"app": "embed"}}, "whenUnsatisfiable": "DoNotSchedule")" +
+        fields + "}]" + more + "}";
+    return pods_by_rack({{1, 1}, deployment(6, spec)});
+  };
+  const std::string with_volume =
+      R"(, "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "c"}}])";
+  EXPECT_EQ(placed(""), (Counts{{"r1", 3}, {"r2", 3}}));
+  EXPECT_EQ(placed(R"(, "minDomains": 2)"), (Counts{{"r1", 3}, {"r2", 3}}));
+  EXPECT_EQ(placed(R"(, "minDomains": 2)", with_volume), (Counts{{"r1", 1}, {"r2", 1}}));
+}
+
 TEST(SpreadConstraint, FollowsKubernetes) {
   const std::string must = R"("whenUnsatisfiable": "DoNotSchedule", "maxSkew": )";
   EXPECT_EQ(pods_by_rack({{8, 8, 8}, skewed(6, must + "1")}),

@@ -9,6 +9,7 @@ from harness.manifests import child, is_running
 from .objects import by_name, ensure, is_live, label, owned, stop, with_metadata
 
 LWS_KEY = "leaderworkerset.sigs.k8s.io/"
+REPLACEMENT_GATE = {"name": LWS_KEY + "group-replacement"}
 _revisions = {}  # by the uid of the set and the group
 
 
@@ -28,7 +29,11 @@ def reconcile_leader_worker_sets(api, namespace):
         has_random_keys = newest["spec"].get("groupIdentity") == "Hash"
         for group in random_keys(api, newest) if has_random_keys else range(groups):
             lws = _revisions.setdefault((newest["metadata"]["uid"], group), newest)
-            leader = ensure(api, lws_pod(lws, leaders, group, 0))
+            pod = lws_pod(lws, leaders, group, 0)
+            if has_random_keys:
+                pod["spec"]["schedulingGates"] = [*pod["spec"]["schedulingGates"], REPLACEMENT_GATE]
+            leader = ensure(api, pod)
+            lift_gate(api, newest, leader)
             if is_running(leader):
                 reconcile_workers(api, lws, leader, group)
 
@@ -36,6 +41,14 @@ def reconcile_leader_worker_sets(api, namespace):
 def pods_of(api, lws):
     pods = by_name(api, "v1", "Pod", lws["metadata"]["namespace"]).values()
     return [pod for pod in pods if label(pod, LWS_KEY + "name") == name_of(lws)]
+
+
+def lift_gate(api, lws, leader):
+    """A new leader waits until the group that it replaces is gone."""
+    gates = leader["spec"].get("schedulingGates", [])
+    if REPLACEMENT_GATE in gates and all(map(is_live, pods_of(api, lws))):
+        others = [each for each in gates if each != REPLACEMENT_GATE]
+        api.patch(leader, {"spec": {"schedulingGates": others}})
 
 
 def roll(api, lws, leaders):
