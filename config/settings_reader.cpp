@@ -30,6 +30,8 @@ bool is_former_value(Value profile, const ProfileField& field, std::int64_t valu
     return value == static_cast<std::int64_t>(Victims::kFewest);
   if (field.path == "algorithm.preferred")
     return value == static_cast<std::int64_t>(Algorithm::kBestFit);
+  if (field.path == "sliceRemainder")
+    return value == static_cast<std::int64_t>(SliceRemainder::kReject);
   if (field.path == "algorithm.trees")
     return value == static_cast<std::int64_t>(DomainChoice::kTightest);
   return field.path == "backfill.maxDelay" && value == 0 && profile["name"].text() != "general";

@@ -33,6 +33,22 @@ void take_findings(ingest::ReadContext& context, Probe& out) {
   }
 }
 
+/// This is for an object that has been accepted, so it only warns.
+std::vector<ingest::UnknownText> note_unknown_fields(ingest::ReadContext& context,
+                                                     const ingest::FieldTree* fields,
+                                                     ingest::ObjectHeader& header,
+                                                     reader::Value root) {
+  ingest::FieldReader found;
+  const ingest::Role role = std::exchange(header.role, ingest::Role::kState);
+  std::vector<ingest::UnknownText> texts = ingest::FieldCheck(found).check(fields, header, root);
+  header.role = role;
+  for (Error& each : found.warnings) {
+    if (each.message.starts_with("unknown key") && each.where.field.starts_with("spec."))
+      context.warnings.push_back(std::move(each));
+  }
+  return texts;
+}
+
 std::pair<ingest::ObjectHeader, core::Workload> as_object(const core::WorkloadState& gang) {
   core::Workload workload = *gang.workload;
   workload.templates.clear();
@@ -127,7 +143,12 @@ ObjectRead read_object(ingest::ReadContext& context, const Object& object, bool 
   header.where.file = object.key();
   const auto read = [&](reader::Value root) {
     if (!read_metadata(context, header, root, kind.namespaced, kind.parts)) return;
-    if (check) ingest::FieldCheck(context).check(ingest::field_tree_of(kind.table), header, root);
+    const ingest::FieldTree* fields = ingest::field_tree_of(kind.table);
+    const bool is_job = makes_workloads(kind) && kind.kind != "Pod";
+    std::vector<ingest::UnknownText> texts;
+    if (check) texts = ingest::FieldCheck(context).check(fields, header, root);
+    if (!check && is_job) texts = note_unknown_fields(context, fields, header, root);
+    if (is_job) header.unknown_texts = std::move(texts);
     kind.read(context, header, root);
     out.ready = object.kind->is_pod() && ingest::condition_is_true(root["status"], "Ready");
   };

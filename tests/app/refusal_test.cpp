@@ -300,22 +300,6 @@ const Case kCases[] = {
                    kOneCpu),
      {"validate"},
      {"error .*podset slice topology block is above the podset topology rack"}},
-    {"SliceRemainderNamesItsField",
-     kLevels + rack("b1", "r1", 2),
-     annotated_job("name: train", 7,
-                   "kueue.x-k8s.io/podset-slice-required-topology: rack, "
-                   "kueue.x-k8s.io/podset-slice-size: '2'",
-                   kOneCpu),
-     {"schedule"},
-     {"Invalid: kueue.x-k8s.io/podset-slice-size 2 does not divide 7 pods"}},
-    {"SliceRemainderIsAnErrorOfValidate",
-     kLevels + rack("b1", "r1", 2),
-     annotated_job("name: train", 7,
-                   "kueue.x-k8s.io/podset-slice-required-topology: rack, "
-                   "kueue.x-k8s.io/podset-slice-size: '2'",
-                   kOneCpu),
-     {"validate"},
-     {"error .*podset-slice-size 2 does not divide 7 pods"}},
     {"EachHostCountsAsItself",
      node("b1", "c1", "s1", "nvidia.com/gpu: '4', pods: '110'", ", nvidia.com/gpu.clique: c1") +
          node("b1", "c2", "l1", "nvidia.com/gpu: '8', pods: '110'", ", nvidia.com/gpu.clique: c2"),

@@ -190,11 +190,10 @@ struct EndCase {
 
 TEST(Simulate, ExitCodeSaysWhatWasLeft) {
   const std::string ever = json{{"time", 0}, {"workload", job("ever", 2)}}.dump() + "\n";
-  json uneven = job("uneven", 3);  // three pods in slices of two
-  uneven["spec"]["template"]["metadata"]["annotations"] = {
+  json invalid = job("invalid", 3);  // Its spreading rule cannot be read.
+  invalid["spec"]["template"]["metadata"]["annotations"] = {
       {"kueue.x-k8s.io/podset-required-topology", "kubernetes.io/hostname"},
-      {"kueue.x-k8s.io/podset-slice-required-topology", "kubernetes.io/hostname"},
-      {"kueue.x-k8s.io/podset-slice-size", "2"}};
+      {"kueue.x-k8s.io/podset-topology-spreading", "no rules"}};
   const EndCase cases[] = {
       {"too large", line(0, 1, job("wide", 3)), {}, 6, "1 can never fit: default/job/wide"},
       {"behind one that runs for ever",
@@ -223,7 +222,7 @@ TEST(Simulate, ExitCodeSaysWhatWasLeft) {
        {},
        3,
        "t.jsonl:1:"},
-      {"an invalid gang", line(0, 1, uneven), {}, 3, "1 invalid (validate says why)"},
+      {"an invalid gang", line(0, 1, invalid), {}, 3, "1 invalid (validate says why)"},
       {"a faulty line", line(0, 1, job("a", 1)) + line(-1, 1, job("b", 1)), {}, 3, "t.jsonl:2:"},
   };
   for (const EndCase& c : cases) {

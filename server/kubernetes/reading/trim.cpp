@@ -90,9 +90,9 @@ Extent declared_extent(const Trimming& how, std::string_view kind, std::string_v
   return how.declared == nullptr ? Extent::kNothing : how.declared->extent_of(kind, key);
 }
 
-/// Appends a field that no table has, so that it gets its warning. Of its texts, only those stay
-/// that could be a topology level.
-void append_unknown(Value value, std::string& out) {
+/// Appends a field that is not in `known` if it could change the placement, so that it gets its
+/// warning. Of its texts, only those stay that could be a topology level.
+void append_unknown(Value value, const ingest::FieldTree& known, std::string& out) {
   const auto may_be_level = [](std::string_view text) {
     return ingest::is_label_key(text) && (text.contains('/') || topology::AskedText(text).symbol());
   };
@@ -104,7 +104,8 @@ void append_unknown(Value value, std::string& out) {
     if (at.is(Type::kString) && may_be_level(at.text()))
       texts += (texts.empty() ? "" : ",") + live::json_string(at.text());
   }
-  out += "," + live::json_string(value.key()) + ":[" + texts + "]";
+  if (known.is_strict() || !texts.empty())
+    out += "," + live::json_string(value.key()) + ":[" + texts + "]";
 }
 
 /// Appends a field of a job like append_kept(), without the texts that nothing reads. Maps and
@@ -123,7 +124,7 @@ void append_read(const Place& place, std::string_view kind, const ingest::FieldT
   const Extent extent = std::max(declared, built_in_extent(kind, key));
   if (known != nullptr && !is_item) {
     const ingest::FieldTree::Field* field = known->find(key);
-    if (field == nullptr && declared == Extent::kNothing) return append_unknown(value, out);
+    if (field == nullptr && declared == Extent::kNothing) return append_unknown(value, *known, out);
     known = field == nullptr ? nullptr : field->below.get();
   }
   if (value.is(Type::kString) && extent == Extent::kNothing) return;

@@ -37,7 +37,7 @@ std::string disaggregated(const std::string& role, const std::string& metadata =
 }
 
 Answer schedule(const std::vector<int>& racks, const std::string& gangs) {
-  return TreeScene{racks, gangs}.run({"schedule", "-o", "wide"});
+  return TreeScene{racks, gangs, "", "alias: rack"}.run({"schedule", "-o", "wide"});
 }
 
 TEST(PlacementPolicy, MeansWhatTheAnnotationsMean) {
@@ -102,7 +102,9 @@ TEST(AutoComputeDomain, KeepsAReplicaOrASliceInOneRack) {
   EXPECT_EQ(schedule({3, 3}, lws(group_of(2) + "replicas: 3", own)).exit, kWaits);
   const std::string busy = object("v1, kind: Pod", kTray + ", nodeName: r1-n01");
   const auto exit_beside_pod = [&](const std::vector<int>& racks, const std::string& set) {
-    return TreeScene{.racks = racks, .gangs = set, .state = busy}.run({"schedule"}).exit;
+    return TreeScene{.racks = racks, .gangs = set, .rack_level = "alias: rack", .state = busy}
+        .run({"schedule"})
+        .exit;
   };
   EXPECT_EQ(exit_beside_pod({4, 2}, disaggregated(pairs, of_slice)), kWaits);
   EXPECT_EQ(exit_beside_pod({4, 2}, disaggregated(pairs + ", metadata: {" + own + "}")), 0);

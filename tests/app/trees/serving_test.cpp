@@ -80,7 +80,8 @@ TEST(Spreading, TheShareDecidesHowManyRacksAreOpened) {
   const std::vector<int> racks(4, 9);
   EXPECT_EQ(pods_by_rack({racks, set_of(4, {{kRequired, "rack"}})}).size(), 1U);
   EXPECT_EQ(pods_by_rack({racks, set_of(4, spread("0.5"))}), (Counts{{"r1", 4}, {"r2", 4}}));
-  EXPECT_EQ(pods_by_rack({racks, set_of(4, spread("450m"))}).size(), 3U);
+  // Each block has two racks, so each of them reaches the share with one replica.
+  EXPECT_EQ(pods_by_rack({racks, set_of(4, spread("450m"))}).size(), 4U);
   EXPECT_EQ(pods_by_rack({racks, set_of(4, spread("0.1"))}).size(), 4U);
 }
 

@@ -128,5 +128,17 @@ TEST(Spares, StandInForBrokenHosts) {
   EXPECT_EQ(scene.placed(), "j/main r1:4 r2:4");
 }
 
+TEST(SliceRemainder, IsASmallerLastSliceUnlessTheProfileRejectsIt) {
+  const std::string job = indexed_job("j", 7,
+                                      {{"kueue.x-k8s.io/podset-slice-required-topology", "rack"},
+                                       {"kueue.x-k8s.io/podset-slice-size", "2"}});
+  EXPECT_EQ((TreeScene{{4, 4}, job}.run({"schedule"}).exit), 0);
+  const Answer refused = TreeScene{{4, 4}, job, "sliceRemainder: Reject"}.run({"schedule"});
+  EXPECT_EQ(refused.exit, 3);
+  EXPECT_THAT(refused.out + refused.err,
+              testing::HasSubstr(
+                  "podset-slice-size 2 does not divide 7 pods (a profile with sliceRemainder"));
+}
+
 }  // namespace
 }  // namespace tessera::app_test

@@ -31,7 +31,8 @@ def reconcile_leader_worker_sets(api, namespace):
             lws = _revisions.setdefault((newest["metadata"]["uid"], group), newest)
             pod = lws_pod(lws, leaders, group, 0)
             if has_random_keys:
-                pod["spec"]["schedulingGates"] = [*pod["spec"]["schedulingGates"], REPLACEMENT_GATE]
+                gates = [*pod["spec"]["schedulingGates"], REPLACEMENT_GATE]
+                pod["spec"] = pod["spec"] | {"schedulingGates": gates}
             leader = ensure(api, pod)
             lift_gate(api, newest, leader)
             if is_running(leader):

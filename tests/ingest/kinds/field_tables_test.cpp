@@ -235,7 +235,7 @@ const UnknownCase kRight[] = {
      "apiVersion: kueue.x-k8s.io/v1beta2\nkind: Workload\nmetadata: {name: a, resourceVersion: "
      "'7'}\nspec: {somethingNew: {x: y}, podSets: [{name: m, entirelyNew: 1, template: {spec: "
      "{containers: [{name: c}]}}}]}\n",
-     ""},
+     "spec.somethingNew: unknown key\nspec.podSets[0].entirelyNew: unknown key\n"},
     {"that a server gave out and no table knows",
      job(", colour: red", "", ", resourceVersion: '7'"), ""},
     {"of a Node, a Namespace, a RuntimeClass",

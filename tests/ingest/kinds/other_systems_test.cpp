@@ -153,17 +153,20 @@ TEST(RayHead, IsKnownByItsNodeTypeToo) {
             "1(headgroup 1/1[h])");
 }
 
-TEST(SafeToDisrupt, IsReadUnderKaisRulesAndNamedOtherwise) {
-  const auto job = [](const std::string& label) {
-    return load("", "{apiVersion: batch/v1, kind: Job, metadata: {name: j, labels: {" + label +
-                        ": q}, annotations: {kai.scheduler/safe-to-disrupt: 'false'}}, spec: "
-                        "{template: {spec: {containers: [{name: c}]}}}}")
+TEST(SafeToDisrupt, FalseMakesAGangUnmovable) {
+  const auto job = [](const std::string& value) {
+    return load("",
+                "{apiVersion: batch/v1, kind: Job, metadata: {name: j, labels: "
+                "{kai.scheduler/queue: "
+                "q}, annotations: {kai.scheduler/safe-to-disrupt: '" +
+                    value +
+                    "'}}, spec: "
+                    "{template: {spec: {containers: [{name: c}]}}}}")
         .inventory.workloads.at(0);
   };
-  EXPECT_TRUE(job("kai.scheduler/queue").is_unmovable);
-  EXPECT_TRUE(job("kai.scheduler/queue").not_honoured.empty());
-  EXPECT_EQ(job("kueue.x-k8s.io/queue-name").not_honoured,
-            std::vector<std::string>{"annotation kai.scheduler/safe-to-disrupt"});
+  EXPECT_TRUE(job("false").is_unmovable);
+  EXPECT_TRUE(job("false").not_honoured.empty());
+  EXPECT_FALSE(job("true").is_unmovable);
 }
 
 }  // namespace

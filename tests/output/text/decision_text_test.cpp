@@ -171,7 +171,9 @@ const TextCase kTexts[] = {
      workload(
          3, 1,
          "required: rack, podSetSliceRequiredTopology: kubernetes.io/hostname, podSetSliceSize: 2"),
-     "Invalid Invalid", "podSetSliceSize 2 does not divide 3 pods",
+     "Invalid Invalid",
+     "podSetSliceSize 2 does not divide 3 pods (a profile with sliceRemainder: SmallerLast allows "
+     "that)",
      "couldn't assign flavors to pod set main: slice size 2 does not divide 3",
      "TopologyPlacementFailed"},
     {"an unknown level", workload(1, 1, "required: rak"), "Never Flavor",
@@ -245,7 +247,9 @@ TEST(DecisionText, SaysSoIfNeverRestsOnTheOrdersThatWereTried) {
 TEST(DecisionText, SaysWhatStandsInTheWay) {
   for (const TextCase& c : kTexts) {
     SCOPED_TRACE(c.name);
-    const Decided d(c.request);
+    config::Profile profile;
+    profile.slice_remainder = config::SliceRemainder::kReject;
+    const Decided d(c.request, profile);
     EXPECT_EQ(d.result(), c.result);
     EXPECT_EQ(short_reason(*d.engine, d.decision, d.evidence), c.words);
     // What a row of a table is made of.
