@@ -8,7 +8,8 @@
 
 #include <string>
 
-#include "ingest/objects/read_context.h"
+#include "ingest/devices/records.h"
+#include "ingest/fields/field_reader.h"
 #include "topology/nodes/node_filter.h"
 
 namespace tessera::ingest {

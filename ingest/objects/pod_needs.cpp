@@ -6,10 +6,8 @@
 #include <ranges>
 #include <set>
 
-#include "ingest/annotations/foreign_requests.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
-#include "ingest/objects/job_parts.h"
 #include "ingest/objects/node_features.h"
 #include "ingest/objects/sibling_terms.h"
 #include "ingest/objects/volumes.h"
@@ -236,11 +234,10 @@ void NeedsReader::read_spread_constraints() {
   }
 }
 
-/// Returns true if the pod is usually a gang of its own.
+/// Returns true if the pod is usually a gang of its own. Linking looks after those that are not.
 bool NeedsReader::is_lone_pod() const {
   if (header_.kind != "Pod") return header_.kind == "Deployment" || header_.kind == "ReplicaSet";
   return (header_.owners.empty() || header_.owners[0].kind == "ReplicaSet") &&
-         kueue_pod_group(pod_.metadata).empty() && !foreign_pod_group(pod_.metadata, pod_.spec) &&
          std::ranges::none_of(header_.labels | std::views::keys, core::is_job_name_label);
 }
 
