@@ -267,7 +267,7 @@ void WorkloadReader::read_spec(reader::Value spec) {
   }
   if (spec["priorityBoost"].integer().value_or(0) != 0)
     add_not_honoured(workload_, "spec.priorityBoost");
-  for (Value each = spec["podSets"].first(); each; each = each.next()) {
+  for (reader::Value each = spec["podSets"].first(); each; each = each.next()) {
     if (each["partialPreemption"]) add_not_honoured(workload_, "spec.podSets[].partialPreemption");
   }
   workload_.labels.of_job = job_labels(header_);

@@ -70,6 +70,9 @@ struct SmallCluster {
     std::optional<std::size_t> slice_level;
     std::int64_t slice = 1;
     bool tolerates = false;
+    bool may_have_remainder = false;  // The profile allows a smaller last slice.
+
+    bool has_smaller_last() const { return may_have_remainder && count % slice != 0; }
   };
   struct Queue {
     std::string name;

@@ -17,7 +17,10 @@ class Checker {
   std::vector<std::string> run() {
     const core::Evidence& evidence = *refusal_.evidence;
     if (!evidence.binding) {
-      if (by_placement()) fault("a refusal for want of room says nothing about room");
+      // A gang with a smaller last slice is placed as a tree, and has the evidence of one.
+      const bool is_tree =
+          evidence.tree && std::ranges::any_of(work_.pods, &SmallCluster::Pods::has_smaller_last);
+      if (by_placement() && !is_tree) fault("a refusal for want of room says nothing about room");
       return std::move(faults_);
     }
     find_unit(evidence.binding->pod_set);

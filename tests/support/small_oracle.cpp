@@ -134,7 +134,7 @@ std::vector<SmallOracle::Unit> SmallOracle::units(const SmallWork& work) {
 std::vector<std::int64_t> SmallOracle::counts(const SmallPods& pods) {
   std::vector<std::int64_t> out;
   for (std::int64_t count = pods.count; count >= pods.least.value_or(pods.count); --count) {
-    if (count % pods.slice == 0) out.push_back(count);
+    if (count % pods.slice == 0 || pods.has_smaller_last()) out.push_back(count);
   }
   return out;
 }
@@ -249,7 +249,8 @@ bool SmallOracle::deal(const SmallPods& pods, const std::vector<Leaf>& leaves, s
   };
   const bool new_domain = pods.slice_level && at > 0 &&
                           (at == leaves.size() || slice_of(leaves[at]) != slice_of(leaves[at - 1]));
-  if (new_domain && in_slice % pods.slice != 0) return false;
+  // The domain with a smaller last slice leaves only whole slices to the others.
+  if (new_domain && in_slice % pods.slice != 0 && left % pods.slice != 0) return false;
   if (new_domain) in_slice = 0;
   if (at == leaves.size()) return left == 0 && then(world);
   for (std::int64_t count = 0; count <= left; ++count) {

@@ -176,12 +176,14 @@ TEST(Verdict, SelectorAndAffinityHaveTheirOwnReasons) {
   EXPECT_EQ(schedule(affinity.build()), "w Never Affinity");
 }
 
-TEST(Verdict, SliceSizeThatDoesNotDivideIsInvalid) {
+TEST(Verdict, SliceSizeThatDoesNotDivideIsInvalidIfTheProfileRejectsIt) {
   ClusterBuilder builder = two_racks();
   solver::PodSet pod_set = required(pods("main", 3, 1), kBlock);
   pod_set.topology.layers = {{Symbol(kRack), 2}};
   builder.workload("w", {pod_set});
-  EXPECT_EQ(schedule(builder.build()), "w Invalid Invalid");
+  EngineOptions options;
+  options.profile.slice_remainder = config::SliceRemainder::kReject;
+  EXPECT_EQ(schedule(builder.build(), options), "w Invalid Invalid");
 }
 
 TEST(Verdict, NeverTellsWhatStandsInTheWayAtBest) {

@@ -23,6 +23,7 @@ struct SearchCase {
   const char* name;
   std::function<void(ClusterBuilder&)> cluster;
   const char* answer;  // of test::schedule()
+  config::SliceRemainder remainder = config::SliceRemainder::kSmallerLast;
 };
 void PrintTo(const SearchCase& test, std::ostream* out) { *out << test.name; }
 
@@ -91,13 +92,13 @@ const SearchCase kSearchCases[] = {
     {"room_for_4_of_10_in_slices_of_2", [](auto& b) { rack_job(b, "b/r1/a:4", 10, 1, 2); },
      "w Placed main[a:4]"},
     {"slices_of_2_do_not_divide_7", [](auto& b) { rack_job(b, "b/r1/a:100", 7, 4, 2); },
-     "w Placed main[a:6]"},
+     "w Placed main[a:6]", config::SliceRemainder::kReject},
     {"room_for_35_of_100_in_slices_of_10", [](auto& b) { rack_job(b, "b/r1/a:35", 100, 1, 10); },
      "w Placed main[a:30]"},
     {"the_minimum_is_rounded_up", [](auto& b) { rack_job(b, "b/r1/a:5", 12, 5, 4); },
      "w Never TopologyFit"},
     {"no_count_from_5_to_6_is_slices_of_4", [](auto& b) { rack_job(b, "b/r1/a:8", 6, 5, 4); },
-     "w Invalid Invalid"},
+     "w Invalid Invalid", config::SliceRemainder::kReject},
     {"slices_in_racks_of_6_and_7",
      [](ClusterBuilder& b) {
        b.hosts("b/r1/a:6 b/r2/c:7");
@@ -123,13 +124,13 @@ const SearchCase kSearchCases[] = {
        b.hosts("b/r1/a:8");
        b.workload("w", {on_host("x", 9, 1), sliced(test::pods("y", 3, 1), kHost, 2)});
      },
-     "w Invalid Invalid"},
+     "w Invalid Invalid", config::SliceRemainder::kReject},
     {"a_remainder_without_quota",
      [](ClusterBuilder& b) {
        b.hosts("b/r1/a:8").flavor("f").queue("q", {"f"}, 1);
        b.workload("w", {sliced(in_rack(3), kRack, 2)});
      },
-     "w Invalid Invalid"},
+     "w Invalid Invalid", config::SliceRemainder::kReject},
     {"slices_above_the_required_level_without_quota",
      [](ClusterBuilder& b) {
        b.hosts("b/r1/a:8").flavor("f").queue("q", {"f"}, 1);
@@ -216,7 +217,9 @@ TEST_P(SearchAnswers, AreRight) {
   GetParam().cluster(builder);
   // Evidence, and the reason of who waits, have tests of their own.
   const std::regex reason("Waits [A-Za-z]+");
-  EXPECT_EQ(std::regex_replace(test::schedule(builder.build()), reason, "Waits"),
+  EngineOptions options;
+  options.profile.slice_remainder = GetParam().remainder;
+  EXPECT_EQ(std::regex_replace(test::schedule(builder.build(), options), reason, "Waits"),
             GetParam().answer);
 }
 INSTANTIATE_TEST_SUITE_P(Cases, SearchAnswers, testing::ValuesIn(kSearchCases),

@@ -68,7 +68,14 @@ Admission admission_in_input(const OfflineScheduler& engine, const Decision& dec
 
 class SmallWorld {
  public:
-  explicit SmallWorld(std::uint64_t seed) : dice_(seed), cluster_(test::small_cluster(dice_)) {}
+  SmallWorld(std::uint64_t seed, config::SliceRemainder remainder)
+      : dice_(seed), cluster_(test::small_cluster(dice_)) {
+    options_.profile.slice_remainder = remainder;
+    for (SmallCluster::Work& each : cluster_.works) {
+      for (SmallCluster::Pods& pods : each.pods)
+        pods.may_have_remainder = remainder == config::SliceRemainder::kSmallerLast;
+    }
+  }
 
   /// Plans the older workloads, takes what was placed for state, and plans the others.
   void run() {
@@ -95,7 +102,7 @@ class SmallWorld {
 
   void plan(std::size_t begin, std::size_t end) {
     if (begin == end) return;
-    OfflineScheduler engine(inventory_, {});
+    OfflineScheduler engine(inventory_, options_);
     std::vector<std::size_t> to_place;
     for (std::size_t w = begin; w < end; ++w) {
       to_place.push_back(test::find(inventory_, cluster_.works[w].name));
@@ -207,9 +214,11 @@ class SmallWorld {
     }
     if (sum != placed.count) fault(decision, "pods are missing");
     if (domains.size() > 1) fault(decision, "several domains");
-    for (const auto& [domain, count] : slices) {
-      if (count % pods.slice != 0) fault(decision, "a slice is torn");
-    }
+    std::int64_t remainders = 0;
+    for (const auto& [domain, count] : slices) remainders += count % pods.slice;
+    const auto has_remainder = [&](const auto& each) { return each.second % pods.slice != 0; };
+    if (remainders != placed.count % pods.slice || std::ranges::count_if(slices, has_remainder) > 1)
+      fault(decision, "a slice is torn");
   }
 
   static std::vector<std::string> cut(const std::vector<std::string>& path, std::size_t level) {
@@ -271,7 +280,7 @@ class SmallWorld {
           evidence.binding ? evidence.binding->pod_set : decision.failed_pod_set;
       const std::string wrong = test::apply(remedy, decision.workload, pod_set, changed);
       if (!wrong.empty()) fault(decision, wrong);
-      OfflineScheduler again(changed, {});
+      OfflineScheduler again(changed, options_);
       if (again.run({decision.workload}).front().outcome != Outcome::kPlaced) {
         fault(decision, "the remedy does not hold: " + remedy.subject);
       }
@@ -280,6 +289,7 @@ class SmallWorld {
 
   test::Dice dice_;
   SmallCluster cluster_;
+  EngineOptions options_;
   SmallOracle oracle_{cluster_};
   Inventory inventory_;
   SmallOracle::World world_;
@@ -294,11 +304,14 @@ TEST_P(SmallWorlds, AreAnsweredAsBruteForceAnswersThem) {
   for (int i = 0; i < clusters && wrong < 5; ++i) {
     const std::uint64_t seed =
         kFirstSmallSeed + static_cast<std::uint64_t>(GetParam() * clusters + i);
-    SmallWorld world(seed);
-    world.run();
-    const std::string faults = world.faults();
-    if (!faults.empty()) ++wrong;
-    EXPECT_EQ(faults, "") << "seed " << seed;
+    using enum config::SliceRemainder;
+    for (const config::SliceRemainder remainder : {kSmallerLast, kReject}) {
+      SmallWorld world(seed, remainder);
+      world.run();
+      const std::string faults = world.faults();
+      if (!faults.empty()) ++wrong;
+      EXPECT_EQ(faults, "") << "seed " << seed << (remainder == kReject ? " with Reject" : "");
+    }
   }
 }
 INSTANTIATE_TEST_SUITE_P(Parts, SmallWorlds, testing::Range(0, kParts));

@@ -46,7 +46,7 @@ TEST(EngineStart, TellsNeverFromWaitsWhenTheEngineIsGone) {
   builder.workload("too-large", {required(pods("main", 2, 4), test::kRack)});
   builder.workload("no-queue", {pods("main", 1, 1)}, "elsewhere");
   solver::PodSet uneven = required(pods("main", 3, 1), test::kRack);
-  uneven.topology.layers = {{topology::Symbol(test::kRack), 2}};  // 3 pods are no whole slices
+  uneven.topology.layers = {{topology::Symbol(test::kBlock), 3}};  // A block is not in a rack.
   builder.workload("uneven", {uneven});
   const core::Inventory inventory = builder.build();
   std::vector<std::shared_ptr<const core::Workload>> waiting;
