@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The parsers are a library of their own, because they lose 6 % without -O3.
 tessera_library(tessera_reader FOLDERS reader LINK tessera_config)
-target_link_libraries(tessera_reader PRIVATE nlohmann_json::nlohmann_json PkgConfig::YAML ZLIB::ZLIB)
+target_link_libraries(tessera_reader PRIVATE nlohmann_json::nlohmann_json PkgConfig::RAPIDJSON PkgConfig::YAML ZLIB::ZLIB)
 
 tessera_library(tessera_ingest OPTIMIZE 2 LINK tessera_reader
   FOLDERS fields+annotations+rules+objects+workloads drafts+kinds+kinds/declared+kinds/failures+groups link+load devices COLD slurm tables)

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/reader/piece_reader.h"
 
+#include <rapidjson/encodedstream.h>
+#include <rapidjson/memorystream.h>
+#include <rapidjson/stringbuffer.h>
+
 #include <algorithm>
 #include <condition_variable>
 #include <cstdint>
@@ -15,7 +19,6 @@
 #include "ingest/reader/batch.h"
 #include "ingest/reader/section.h"
 #include "ingest/reader/text_reader.h"
-#include "model/document/source_text.h"
 
 namespace tessera::reader {
 namespace {
@@ -190,6 +193,19 @@ class PieceReader {
   bool stopping_ = false;
 };
 
+/// Returns the text in UTF-8 if the bytes are valid UTF-16 or UTF-32.
+std::optional<std::string> decoded(std::string_view bytes) {
+  using Transcoder = rapidjson::Transcoder<rapidjson::AutoUTF<unsigned>, rapidjson::UTF8<>>;
+  rapidjson::MemoryStream source(bytes.data(), bytes.size());
+  rapidjson::AutoUTFInputStream<unsigned, rapidjson::MemoryStream> units(source);
+  if (units.GetType() == rapidjson::kUTF8) return std::nullopt;
+  rapidjson::StringBuffer text;
+  while (units.Peek() != 0 || source.Tell() < bytes.size()) {
+    if (!Transcoder::Transcode(units, text)) return std::nullopt;
+  }
+  return std::string(text.GetString(), text.GetSize());
+}
+
 /// The next carriage return that is not part of CRLF (or of CRCRLF, which terminals write).
 std::size_t find_lone_return(std::string_view text, std::size_t from, std::size_t before) {
   const std::string_view seen = text.substr(0, before);
@@ -218,12 +234,8 @@ std::optional<std::string> with_line_feeds(std::string_view text) {
 
 Reading read_whole_text(std::string_view text, std::string_view file, const Limits& limits,
                         const Cutting& cutting, Sink& sink, const Forget& forget) {
-  if (const char* encoding = wide_encoding(text)) {
-    sink.error(Error{ErrorCode::kInvalidInput,
-                     std::string("the text is ") + encoding + ": save it as UTF-8",
-                     Where{std::string(file), 1, 1, {}, {}}});
-    return {};
-  }
+  if (const std::optional<std::string> copy = decoded(text))
+    return read_whole_text(*copy, file, limits, cutting, sink, [](std::string_view) {});
   if (const std::optional<std::string> copy = with_line_feeds(text))
     return read_whole_text(*copy, file, limits, cutting, sink, [](std::string_view) {});
   text.remove_prefix(skip_byte_order_mark(text, 0));

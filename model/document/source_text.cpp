@@ -97,20 +97,4 @@ std::optional<BadByte> find_bad_byte(std::string_view text) {
   return std::nullopt;
 }
 
-const char* wide_encoding(std::string_view text) {
-  if (text.size() < 2) return nullptr;
-  const unsigned first = byte_at(text, 0), second = byte_at(text, 1);
-  const bool third_is_zero = text.size() >= 3 && text[2] == '\0';
-  if (first == 0xFF && second == 0xFE) return third_is_zero ? "UTF-32" : "UTF-16";
-  if (first == 0xFE && second == 0xFF) return "UTF-16";
-  // Without a byte order mark, ASCII text in UTF-16 has a zero in every other byte, in UTF-32 in
-  // three of four.
-  if (first == 0 && second == 0) return text.size() >= 4 && text[3] != '\0' ? "UTF-32" : nullptr;
-  if (first == 0 && second < 0x80) return text.size() % 2 == 0 ? "UTF-16" : nullptr;
-  if (second == 0 && first != 0 && first < 0x80 && text.size() >= 4) {
-    return third_is_zero ? "UTF-32" : text[3] == '\0' ? "UTF-16" : nullptr;
-  }
-  return nullptr;
-}
-
 }  // namespace tessera::reader

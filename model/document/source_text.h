@@ -44,7 +44,4 @@ struct BadByte {
 /// return.
 std::optional<BadByte> find_bad_byte(std::string_view text);
 
-/// "UTF-16" or "UTF-32" if the first bytes show such an encoding, else nullptr. Only UTF-8 is read.
-const char* wide_encoding(std::string_view text);
-
 }  // namespace tessera::reader

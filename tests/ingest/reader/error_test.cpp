@@ -248,32 +248,17 @@ const ErrorCase kJson[] = {
 INSTANTIATE_TEST_SUITE_P(Json, Malformed, ::testing::ValuesIn(kJson),
                          case_name<::testing::TestParamInfo<ErrorCase>>);
 
-const ErrorCase kEncodings[] = {
-    {"utf 16 little endian",
-     std::string("\xFF\xFE"
-                 "a\0:\0",
-                 6),
-     {"f:1:1: the text is UTF-16: save it as UTF-8"},
-     {}},
-    {"utf 16 big endian",
-     std::string("\xFE\xFF\0a\0:", 6),
-     {"f:1:1: the text is UTF-16: save it as UTF-8"},
-     {}},
-    {"utf 16 without mark",
-     std::string("a\0:\0 \0", 6),
-     {"f:1:1: the text is UTF-16: save it as UTF-8"},
-     {}},
-    {"utf 16 big endian without mark",
-     std::string("\0{\0}", 4),
-     {"f:1:1: the text is UTF-16: save it as UTF-8"},
-     {}},
-    {"utf 32",
-     std::string("\xFF\xFE\0\0a\0\0\0", 8),
-     {"f:1:1: the text is UTF-32: save it as UTF-8"},
-     {}},
-};
-INSTANTIATE_TEST_SUITE_P(Encodings, Malformed, ::testing::ValuesIn(kEncodings),
-                         case_name<::testing::TestParamInfo<ErrorCase>>);
+TEST(Encodings, AByteOrderMarkNamesTheEncoding) {
+  using namespace std::string_literals;
+  const Collected clean = read("a: \xC3\xA9");
+  ASSERT_EQ(clean.objects.size(), 1U);
+  for (const std::string& bytes : {"\xFF\xFE\x61\0:\0 \0\xE9\0"s, "\xFE\xFF\0a\0:\0 \0\xE9"s,
+                                   "\xFF\xFE\0\0a\0\0\0:\0\0\0 \0\0\0\xE9\0\0\0"s}) {
+    EXPECT_EQ(read(bytes).objects, clean.objects);
+    EXPECT_TRUE(read(bytes).errors.empty());
+  }
+  EXPECT_FALSE(read("\xFF\xFE\x61\0:\0 \0\0\xD8z\0"s).errors.empty());
+}
 
 TEST(Errors, EndTheFileAtTheCap) {
   Limits limits;
