@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <cstring>
 #include <map>
 #include <utility>
 
@@ -9,6 +10,9 @@
 #include "ingest/slurm/job_records.h"
 #include "ingest/slurm/node_records.h"
 #include "ingest/slurm/sbatch.h"
+#include "ingest/tables/csv_cells.h"
+#include "ingest/tables/csv_header.h"
+#include "ingest/tables/time_cells.h"
 #include "model/document/source_text.h"
 #include "topology/nodes/integer.h"
 #include "topology/text/wording.h"
@@ -30,10 +34,26 @@ std::optional<std::string_view> command_of(std::string_view line) {
   return line == "$" ? std::optional<std::string_view>("") : std::nullopt;
 }
 
-std::vector<std::string> cells_of(std::string_view line, bool bars) {
-  std::vector<std::string> cells = split(line, bars ? "|" : " \t", bars);
+/// Slurm writes bars or blanks, and no quotes. Other delimiters come from a spreadsheet.
+std::vector<std::string> cells_of(std::string_view line, char delimiter) {
+  if (delimiter != '|' && delimiter != ' ')
+    return csv_cells(line, delimiter).value_or(std::vector{std::string(line)});
+  std::vector<std::string> cells = split(line, delimiter == '|' ? "|" : " \t", delimiter == '|');
   for (std::string& cell : cells) cell = std::string(Lines{"", 0, cell}.trimmed());
   return cells;
+}
+
+/// Moves `text` to the header of sacct, which may stand below titles or below its command.
+bool move_to_history(Lines& text) {
+  constexpr int kMostTitles = 20;
+  constexpr std::size_t kLookedAt = 1 << 16;
+  Lines head{text.rest.substr(0, kLookedAt), text.number};
+  while (head.number <= kMostTitles && head.next()) {
+    if (!sacct_delimiter(head.trimmed())) continue;
+    while (text.number < head.number) text.next();
+    return true;
+  }
+  return false;
 }
 
 TextForm table_form(std::string_view header) {
@@ -44,9 +64,9 @@ TextForm table_form(std::string_view header) {
   const auto has = [&](const char* name) {
     return std::find(names.begin(), names.end(), name) != names.end();
   };
-  const bool has_other_delimiter = header.starts_with("JobID,") || header.starts_with("JobID;");
-  if (has("JobID") || has("JobIDRaw") || has_other_delimiter) return TextForm::kSacct;
+  if (has("JobID") || has("JobIDRaw")) return TextForm::kSacct;
   if (has("JOBID")) return TextForm::kJobs;
+  if (sacct_delimiter(header)) return TextForm::kSacct;
   return has("NODELIST") || has("HOSTNAMES") ? TextForm::kSinfo : TextForm::kOther;
 }
 
@@ -73,7 +93,7 @@ TextForm form_of(Lines& text) {
   return form;
 }
 
-void check_columns(Site& site, const Record& header, bool history, bool bars) {
+void check_columns(Site& site, const Record& header, bool history, char delimiter) {
   if (!history) {
     if (!header["state statecomplete"] && header["nodesaiot nodesai reason"])
       Field{"STATE", "", 0}.refuse(
@@ -81,7 +101,7 @@ void check_columns(Site& site, const Record& header, bool history, bool bars) {
     return;
   }
   site.has_history = true;
-  const std::string lacks = !bars                               ? "| between its columns"
+  const std::string lacks = delimiter == ' '                    ? "| between its columns"
                             : !header["start"]                  ? "column Start"
                             : !header["end elapsed elapsedraw"] ? "column End"
                                                                 : "";
@@ -94,7 +114,7 @@ void check_columns(Site& site, const Record& header, bool history, bool bars) {
 }
 
 bool is_one_of(const std::string& name, std::string_view names) {
-  return names.find(" " + name + " ") != std::string_view::npos;
+  return lower_case(names).contains(" " + lower_case(name) + " ");
 }
 
 bool is_free_text(const std::string& column) {
@@ -112,7 +132,7 @@ bool suits(const std::string& column, const std::string& cell) {
     return topology::parse_digits(cell.substr(0, 1)).has_value();
   if (is_one_of(column, " ReqTRES AllocTRES "))
     return cell.empty() || cell.find('=') != std::string::npos;
-  return column != "State" ||
+  return !is_one_of(column, " State ") ||
          (cell.size() > 3 &&
           std::all_of(cell.begin(), cell.begin() + 3, [](char c) { return c >= 'A' && c <= 'Z'; }));
 }
@@ -128,7 +148,7 @@ void join_free_text(const std::vector<std::string>& names, std::vector<std::stri
     const auto is_no_feature = [](const std::string& cell) {
       return cell.empty() || cell.find(' ') != std::string::npos;
     };
-    if (next != names.end() && *name == "Constraints")
+    if (next != names.end() && is_one_of(*name, " Constraints "))
       last = first->empty() ? first : std::find_if(first + 1, last + 1, is_no_feature) - 1;
     while (next != names.end() && last != first && !std::equal(name + 1, next, last + 1, suits))
       --last;
@@ -137,23 +157,69 @@ void join_free_text(const std::vector<std::string>& names, std::vector<std::stri
   }
 }
 
+/// Rewrites the dates of a row as seconds since 1970, unless they have the form of sacct.
+class RowDates {
+ public:
+  RowDates(const std::vector<std::string>& names, Lines rows, char delimiter) {
+    for (std::size_t i = 0; i < names.size(); ++i) {
+      if (is_one_of(names[i], " Submit Eligible Start End ")) columns_.emplace_back(i, names[i]);
+    }
+    while (!columns_.empty() && rows.next()) {
+      const std::vector<std::string> cells = cells_of(rows.line, delimiter);
+      if (cells.size() != names.size()) continue;
+      for (const auto& [i, name] : columns_) {
+        if (has_form_of_sacct(cells[i])) return;
+        dates_.learn(cells[i]);
+      }
+    }
+  }
+
+  void rewrite(std::vector<std::string>& cells) const {
+    for (const auto& [i, name] : columns_) {
+      if (has_form_of_sacct(cells[i])) continue;
+      if (const auto seconds = dates_.seconds(cells[i])) {
+        cells[i] = std::to_string(*seconds);
+      } else if (const std::string fault = dates_.order_fault(cells[i]); !fault.empty()) {
+        Field{name, cells[i], 0}.refuse(fault);
+      }
+    }
+  }
+
+ private:
+  static bool has_form_of_sacct(const std::string& cell) {
+    return cell.size() == std::strlen("2026-01-05T10:00:00") && cell[10] == 'T';
+  }
+
+  std::vector<std::pair<std::size_t, std::string>> columns_;
+  DateCells dates_;
+};
+
 void read_table(Site& site, Lines text, bool history, const std::string& partition) {
   const std::string_view header = text.trimmed();
-  const bool bars = header.find('|') != std::string_view::npos;
-  const std::vector<std::string> names = cells_of(header, bars);
+  const char delimiter = header.contains('|') ? '|' : sacct_delimiter(header).value_or(' ');
+  // A row of a spreadsheet may begin or end with an empty cell.
+  const auto whole = [&] { return delimiter == '\t' ? text.line : text.trimmed(); };
+  const std::vector<std::string> names = cells_of(whole(), delimiter);
   Record columns;
   for (const std::string& name : names) columns.set({name, name, text.number});
-  check_columns(site, columns, history, bars);
+  check_columns(site, columns, history, delimiter);
+  const RowDates dates(names, text, delimiter);
+  int rows = 0;
   while (text.next()) {
-    if (text.trimmed().empty() || text.trimmed() == header) continue;
+    const std::string_view line = text.trimmed();
+    if (line.find_first_not_of(",;") == std::string_view::npos || line == header) continue;
+    // The log of a terminal ends with a prompt.
+    if (history && (command_of(line) || command_of(std::string(line) + " "))) continue;
+    ++rows;
     const bool good = site.attempt(text.number, [&] {
-      std::vector<std::string> cells = cells_of(text.trimmed(), bars);
+      std::vector<std::string> cells = cells_of(whole(), delimiter);
       join_free_text(names, cells);
       if (cells.size() + 1 == names.size() && names.back() == "NODELIST") cells.emplace_back();
       if (cells.size() != names.size())
-        Field{"", std::string(text.trimmed()), 0}.refuse(
-            "has " + counted(std::ssize(cells), "column", "columns") + ", the header " +
-            std::to_string(names.size()));
+        Field{"", std::string(line), 0}.refuse("has " +
+                                               counted(std::ssize(cells), "column", "columns") +
+                                               ", the header " + std::to_string(names.size()));
+      dates.rewrite(cells);
       Record row;
       row.set({"PARTITION", partition, text.number});
       for (std::size_t i = 0; i < names.size(); ++i)
@@ -163,6 +229,8 @@ void read_table(Site& site, Lines text, bool history, const std::string& partiti
     });
     if (history && !good) site.history_fault = site.file + " has rows with errors";
   }
+  if (history && rows == 0)
+    Field().refuse("a job: without --starttime, sacct lists only the jobs of today");
 }
 
 /// True if it has nothing but comments and blank lines.
@@ -272,7 +340,9 @@ bool read_text_form(Site& site, std::string_view text) {
       site.file.ends_with(".sh") && has_open_text(text.substr(0, directive));
   const bool named = site.file.ends_with(".sbatch") || site.file.ends_with(".slurm") ||
                      (directive != std::string::npos && !may_write_scripts);
-  const TextForm form = named ? TextForm::kScript : form_of(lines);
+  const TextForm form = named                                     ? TextForm::kScript
+                        : site.in_trace && move_to_history(lines) ? TextForm::kSacct
+                                                                  : form_of(lines);
   if (form == TextForm::kOther) return false;
   // Old files hold names and comments in other encodings. What is kept must be UTF-8.
   std::string ascii;

@@ -45,6 +45,20 @@ Result<ColumnNames> parse_column_names(const std::string& text) {
   return names;
 }
 
+std::optional<char> sacct_delimiter(std::string_view line) {
+  const std::string header = lower_case(line);
+  if (!header.contains("jobid") || header.find_first_of("{[=:$") != std::string::npos)
+    return std::nullopt;
+  const auto is_id = [](const std::string& name) { return name == "jobid" || name == "jobidraw"; };
+  const auto is_word = [](const std::string& name) { return !name.contains(' '); };
+  for (const char delimiter : {'|', ',', ';', '\t'}) {
+    const auto names = csv_cells(header, delimiter).value_or(std::vector<std::string>());
+    if (names.size() > 1 && std::ranges::any_of(names, is_id) && is_word(names[0]))
+      return delimiter;
+  }
+  return std::nullopt;
+}
+
 CsvHeader::CsvHeader(std::vector<std::string> line, const ColumnNames& mapped)
     : cells(std::move(line)), columns(cells.size(), kOther) {
   for (std::size_t i = 0; i < cells.size(); ++i) {

@@ -5,7 +5,9 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "ingest/tables/trace_options.h"
@@ -20,6 +22,9 @@ bool says_unknown(const std::string& cell);
 
 /// Reads the value of --columns.
 Result<ColumnNames> parse_column_names(const std::string& text);
+
+/// Returns the delimiter if the line may be the header of sacct, in any letter case.
+std::optional<char> sacct_delimiter(std::string_view line);
 
 struct CsvHeader {
   /// The start and the end are read only in place of a run time. The queue and the priority are

@@ -9,10 +9,10 @@
 
 #include "ingest/fields/alike_messages.h"
 #include "ingest/fields/field_text.h"
-#include "ingest/fields/timestamp.h"
 #include "ingest/reader/reader.h"
 #include "ingest/tables/csv_cells.h"
 #include "ingest/tables/csv_header.h"
+#include "ingest/tables/time_cells.h"
 #include "topology/nodes/quantity.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
@@ -26,22 +26,6 @@ constexpr std::int64_t kBillion = 1'000'000'000;
 bool has_ending(std::string_view file, std::string_view ending) {
   if (file.ends_with(".gz")) file.remove_suffix(3);
   return lower_case(file).ends_with(ending);
-}
-
-/// Returns the seconds since 1970 of "2026-03-01 08:00:00+08:00". The seconds, the time and the
-/// zone may be missing, and the default zone is UTC.
-std::optional<std::int64_t> seconds_of_date(std::string text) {
-  constexpr std::size_t kDay = 10, kLongest = 40;
-  if (text.size() < kDay || text.size() > kLongest || text[4] != '-') return std::nullopt;
-  if (text.ends_with("UTC")) text.resize(text.size() - 3);
-  if (text.size() > kDay && text[kDay] == ' ') text[kDay] = 'T';
-  std::erase(text, ' ');
-  const std::size_t sign = text.find_first_of("+-", kDay);
-  if (sign != std::string::npos && sign + 5 == text.size()) text.insert(sign + 3, ":");
-  for (const char* rest : {"", "Z", ":00", ":00Z", "T00:00:00Z"}) {
-    if (const auto time = parse_timestamp(text + rest)) return *time / kBillion;
-  }
-  return std::nullopt;
 }
 
 /// A decimal number times 10^9. Nothing if it is none, or not from 0 to `most`.
@@ -61,6 +45,16 @@ std::vector<std::string> first_cells(std::string_view rows, char delimiter) {
       .value_or(std::vector<std::string>());
 }
 
+/// Other logs have a column JobID too, but only sacct writes bars or lists of resources.
+bool is_sacct_table(std::string_view header, const ColumnNames& mapped) {
+  const std::optional<char> delimiter = sacct_delimiter(header);
+  if (!delimiter || *delimiter == '|') return delimiter.has_value();
+  const std::string names = lower_case(header);
+  return mapped.empty() && !names.contains("gpus") &&
+         std::ranges::any_of(std::array{"alloctres", "reqtres", "allocgres", "reqgres"},
+                             [&](const char* name) { return names.contains(name); });
+}
+
 class TableReader {
  public:
   TableReader(std::string_view file, const TraceOptions& options) : options_(options) {
@@ -69,9 +63,7 @@ class TableReader {
 
   TraceTable read(std::string_view text) {
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-    if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) {
-      report("", "the file is in UTF-16: save it as CSV in UTF-8");
-    } else if (text.starts_with("PK\x03\x04")) {
+    if (text.starts_with("PK\x03\x04")) {
       report("", "the file is a workbook or an archive: save the sheet as CSV");
     } else if (has_ending(out_.file, ".swf")) {
       read_swf(text);
@@ -103,6 +95,10 @@ class TableReader {
   static constexpr std::int64_t kMostTold = 100;
   static constexpr std::int64_t kFirstDay = 86'400 * kBillion, kYear2001 = kBillion * kBillion;
   static constexpr const char* kNoArrival = "no time of arrival";
+
+  static bool may_be_date(Column column) {
+    return column == kTime || CsvHeader::is_start_or_end(column);
+  }
 
   void report(const std::string& column, std::string message) {
     if (++faults_ > kMostTold) return;
@@ -169,7 +165,7 @@ class TableReader {
             header_.name_of(column),
             in_quotes(cell) + " is not a number of seconds from 0 to " +
                 std::to_string(kCenturySeconds) + " (100 years)" +
-                (column == kRun || column == kLimit ? ""
+                (column == kRun || column == kLimit ? ", or a duration such as 01:30:00"
                                                     : ", or a date such as 2026-03-01 08:00:00"));
       }
       values[column] = *value;
@@ -235,8 +231,7 @@ class TableReader {
     };
     while (!text.empty() && titles <= kMostTitles) {
       const std::string_view line = next_row(text, ",;\t");
-      out_.is_sacct = titles == 0 && line.find('|') != std::string_view::npos &&
-                      line.find("JobID") != std::string_view::npos;
+      out_.is_sacct = is_sacct_table(line, options_.columns);
       if (out_.is_sacct) {
         report("",
                "this is the output of sacct, which only simulate --trace and tune --trace read");
@@ -276,6 +271,7 @@ class TableReader {
       if (const auto cells = csv_cells(take_row(rest, {&delimiter_, 1}, lines), delimiter_)) {
         for (std::size_t i = 0; i < std::min(cells->size(), header_.cells.size()); ++i) {
           if (header_.columns[i] < kQueue) marks.learn((*cells)[i]);
+          if (may_be_date(header_.columns[i])) dates_.learn((*cells)[i]);
         }
       }
     }
@@ -306,10 +302,13 @@ class TableReader {
         return report("", in_quotes(cells[i]) + " stands in a column without a name");
       if (CsvHeader::is_name(column)) row[column] = cells[i];
       if (column >= kQueue) continue;
-      const auto date =
-          column == kTime || column >= kStart ? seconds_of_date(cells[i]) : std::nullopt;
+      const auto date = may_be_date(column) ? dates_.seconds(cells[i]) : std::nullopt;
+      if (const std::string fault = date ? "" : dates_.order_fault(cells[i]); !fault.empty())
+        return report(header_.cells[i], in_quotes(cells[i]) + " " + fault);
       if (column == kTime && out_.rows.empty()) out_.has_dates = date.has_value();
       std::optional<std::string> number = date ? std::to_string(*date) : marks.plain(cells[i]);
+      if (column == kRun || column == kLimit)
+        number = seconds_of_duration(cells[i]).or_else([&] { return number; });
       if (column == kTime && out_.has_dates != date.has_value())
         return report(header_.cells[i], in_quotes(cells[i]) + " is not " +
                                             (date ? "a number of seconds" : "a date") +
@@ -329,6 +328,7 @@ class TableReader {
   std::int64_t faults_ = 0;
   char delimiter_ = ',';
   CsvHeader header_;
+  DateCells dates_;
   std::map<std::string, std::int64_t> left_out_;  // The rows are counted by cause.
 };
 
@@ -348,7 +348,7 @@ struct TableSink : reader::Sink {
 }  // namespace
 
 bool is_table(std::string_view file) {
-  return has_ending(file, ".csv") || has_ending(file, ".swf");
+  return has_ending(file, ".csv") || has_ending(file, ".tsv") || has_ending(file, ".swf");
 }
 
 TraceTable read_table_text(std::string_view text, std::string_view file,

@@ -23,7 +23,7 @@ struct TraceTable {
   bool is_sacct = false;   // It is the output of sacct, which another reader takes.
 };
 
-/// True if the name ends in .csv or .swf, also before .gz.
+/// True if the name ends in .csv, .tsv or .swf, also before .gz.
 bool is_table(std::string_view file);
 
 /// `file` says which format it is. Sizes are multiplied by `gpu_factor` and rounded up.

@@ -30,6 +30,24 @@ TEST_F(JobLogs, RowsGoToTheLeavesOfKaiQueuesAsWholeGangs) {
             30);
 }
 
+TEST_F(JobLogs, TheOutputOfSacctMayHaveBeenThroughATerminalOrASpreadsheet) {
+  const std::string head = "JobID|Submit|Start|End|AllocTRES\n";
+  const std::string row = "1|2026-03-14T08:00:00|2026-03-14T08:00:00|2026-03-14T09:00:00|";
+  const std::pair<const char*, std::string> files[] = {
+      {"clean.txt", head + row + "gres/gpu=4,node=1\n"},
+      {"log.txt", "$ sacct -P -o End,JobID\n" + head + row + "gres/gpu=4,node=1\nme@login:~$\n"},
+      {"capitals.txt", "March\nJOBID|SUBMIT|START|END|ALLOCTRES\n" + row + "gres/gpu=4,node=1"},
+      {"sheet.csv",
+       "JobID,Submit,Start,End,AllocTRES\r\n1,3/14/26 8:00,3/14/26 8:00,3/14/26 9:00,"
+       "\"gres/gpu=4,node=1\"\r\n,,,,\r\n"}};
+  for (const auto& [name, text] : files) {
+    EXPECT_EQ(report(name, text)["makespanSeconds"], 3600) << name;
+    EXPECT_EQ(answer.exit, 0) << answer.err;
+  }
+  report("empty.txt", head);
+  EXPECT_EQ(answer.exit, 3);
+}
+
 TEST_F(JobLogs, FinishedAndFailedJobsAreAHistory) {
   nlohmann::json done = job("a", 2), failed = job("b", 2);
   done["metadata"]["creationTimestamp"] = failed["metadata"]["creationTimestamp"] =

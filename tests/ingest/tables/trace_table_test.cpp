@@ -56,7 +56,11 @@ TEST(TraceTable, AFaultNamesItsLineAndItsCause) {
       {"time,runSeconds\n0,1", "t.csv:1: gpus: is missing from the header"},
       {"time,time,runSeconds,gpus\n", "time: is in the header twice"},
       {"0,1,1\n", "t.csv:1: there is no header"},
-      {"\xFF\xFEt", "UTF-16"},
+      {head + "03/04/2026,1,1",
+       "t.csv:2: time: \"03/04/2026\" may have the day or the month first"},
+      {head + "14/03/2026,1,1\n03/15/2026,1,1",
+       "t.csv:3: time: \"03/15/2026\" has the month first"},
+      {head + "0,01:30,1", "or a duration such as 01:30:00"},
       {head + "\n0,1,5,1",
        "t.csv:3: has 4 cells, but the header has 3 (a decimal comma needs quotes)"},
       {head + "0,\"3,600\",1", "t.csv:2: runSeconds: \"3,600\" may have a thousands separator"},
@@ -99,6 +103,25 @@ TEST(TraceTable, SwfTakesTheRequestedSizeOrElseTheAllocatedOne) {
                                                 "1 row of log.SWF.gz left out: no size"));
   ASSERT_EQ(table.errors.size(), 1u);
   EXPECT_EQ(table.errors[0].where.line, 6);
+}
+
+TEST(TraceTable, DatesAndDurationsMayHaveTheFormsOfASpreadsheet) {
+  const std::pair<const char*, const char*> dates[] = {
+      {"2026-03-01 00:05:00", "2026-03-14 20:05:00"},
+      {"2026/3/1 0:05", "2026/03/14 20:05:00"},
+      {"01.03.2026 00:05", "14.03.26 20:05"},
+      {"01/03/2026 00:05", "14/03/2026 20:05"},
+      {"3/1/26 12:05 AM", "3/14/2026 8:05:00 pm"},
+      {"1 Mar 2026 0:05", "14-Mar-26 20:05"},
+      {"March 1, 2026 0:05 UTC", "Mar 14, 2026, 9:05 PM +01:00"}};
+  for (const auto& [first, second] : dates) {
+    TraceTable table = read_table_text(std::string("time\trunSeconds\tgpus\n") + first +
+                                           "\t1:30:00\t4\n" + second + "\t1 days 00:00:01.5\t8",
+                                       "t.tsv");
+    EXPECT_TRUE(table.errors.empty()) << first;
+    EXPECT_EQ(count_dates_from_first({&table, 1}) / 1'000'000'000, 1'772'323'500) << first;
+    EXPECT_EQ(rows_text(table), "0/5400000/4/0 1195200000/86401500/8/0 ") << first;
+  }
 }
 
 TEST(TraceTable, TheFactorRoundsSizesUp) {
