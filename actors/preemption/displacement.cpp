@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "config/profile.h"
+
 namespace tessera::core {
 namespace {
 
@@ -202,7 +204,9 @@ std::unique_ptr<Rules> displacement_rules(const Contest& contest, const Displace
 }
 
 std::string displacement_warning(const Inventory& cluster, std::int64_t protected_gpus) {
-  if (protected_gpus == 0 || cluster.has_queues) return {};
+  const bool is_built_in =
+      protected_gpus == 0 || protected_gpus == config::general_profile().protected_gpus;
+  if (is_built_in || cluster.has_queues) return {};
   return "replacement.protectedGpus has no effect while there is no queue, because only gangs in "
          "queues evict each other";
 }

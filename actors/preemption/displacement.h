@@ -32,7 +32,8 @@ struct DisplacementTerms {
 std::unique_ptr<Rules> displacement_rules(const Contest& contest, const DisplacementTerms& terms,
                                           std::unique_ptr<Rules> policy);
 
-/// Says why the setting has no effect in this cluster, or returns an empty text.
+/// Says why the setting has no effect in this cluster, or returns an empty text. The value of a
+/// built-in profile gets no warning.
 std::string displacement_warning(const Inventory& cluster, std::int64_t protected_gpus);
 
 }  // namespace tessera::core

@@ -70,6 +70,15 @@ void BatchSender::error(Error error) {
   exit_.add(error.code == ErrorCode::kNotFound ? Exit::kNotFound : Exit::kInvalid);
 }
 
+bool BatchSender::plain_text(std::string_view text, std::string_view file) {
+  if (!text.starts_with("#!") || !text.contains("\n#SBATCH")) return false;
+  error({ErrorCode::kInvalidInput,
+         "this is a Slurm batch script, and a server takes only Kubernetes objects: schedule -f "
+         "and explain -f read it",
+         {std::string(file), 1, 1, "", ""}});
+  return true;
+}
+
 void BatchSender::object(const reader::Object& object) {
   const bool is_event = !object.root["kind"] && object.root["type"] && object.root["object"];
   const std::string_view type = is_event ? object.root["type"].text() : "";

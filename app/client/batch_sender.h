@@ -47,6 +47,7 @@ class BatchSender : private reader::Sink {
  private:
   void object(const reader::Object& object) override;
   void error(Error error) override;
+  bool plain_text(std::string_view text, std::string_view file) override;
   void send();
   void tell(const api::Json& result, const std::string& place);
 

@@ -116,6 +116,14 @@ void tell_waiting(std::size_t waiting, Messages& messages) {
               "workloads wait in the cluster and take their turn; --with-waiting shows them"));
 }
 
+void tell_nothing_to_place(const Session& session, const ScheduleFlags& flags, Messages& messages) {
+  messages.note("no workloads to place");
+  const ingest::Loaded& input = *session.input;
+  if (!flags.input.request.empty() && !flags.input.cluster.empty() && input.errors.empty() &&
+      input.settled_request.empty() && !input.waiting_state.empty())
+    messages.warning("-f has no workload, but -C has some: are the two swapped?");
+}
+
 /// Names the workloads of -f that are not placed since they are state already: they hold a place,
 /// run or are finished. A whole dump may come with -f, so the list is cut.
 void tell_settled(const Session& session, const ScheduleFlags& flags, Messages& messages) {
@@ -448,7 +456,7 @@ int schedule(const ScheduleFlags& flags) {
   tell_settled(session, flags, messages);
   if (!flags.with_waiting) tell_waiting(session.input->waiting_state.size(), messages);
   if (!flags.replace) tell_broken(session, messages);
-  if (list.empty() && !flags.replace) messages.note("no workloads to place");
+  if (list.empty() && !flags.replace) tell_nothing_to_place(session, flags, messages);
 
   Answer answer;
   {

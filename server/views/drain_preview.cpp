@@ -60,6 +60,19 @@ api::Answer<void> add_domain(const std::vector<output::Census>& censuses, const 
       404, "the server has no " + level + " \"" + name + "\" (levels: " + joined(levels) + ")");
 }
 
+std::string domain_hint(const std::vector<output::Census>& censuses, const std::string& name) {
+  const auto has_name = [&](const output::Domain& domain) {
+    return !domain.path.empty() && is_named(domain, name);
+  };
+  for (const output::Census& census : censuses) {
+    for (const output::CensusLevel& level : census.levels) {
+      if (std::ranges::any_of(level.domains, has_name))
+        return " (did you mean \"" + level.name + "/" + name + "\"?)";
+    }
+  }
+  return {};
+}
+
 /// Returns the replacements by the positions of their workloads.
 std::map<std::size_t, core::Replacement> replace_pods(core::OfflineScheduler& engine,
                                                       const DrainedNodes& nodes) {
@@ -109,7 +122,9 @@ api::Answer<DrainedNodes> named_nodes(
       continue;
     }
     const std::optional<topology::NodeId> node = inventory.find_node(name);
-    if (!node) return api::refuse(404, "the server has no node \"" + name + "\"");
+    if (!node)
+      return api::refuse(404,
+                         "the server has no node \"" + name + "\"" + domain_hint(censuses(), name));
     named.insert(index(*node));
   }
   return named;

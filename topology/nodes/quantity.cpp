@@ -159,8 +159,14 @@ Error not_a_quantity(std::string_view text) {
   // Do not cut a UTF-8 character in two: messages go out as JSON.
   while (shown > 0 && shown < text.size() && (text[shown] & 0xC0) == 0x80) --shown;
   const std::string cut = shown < text.size() ? "..." : "";
-  return {ErrorCode::kInvalidInput,
-          "\"" + std::string(text.substr(0, shown)) + cut + "\" is not a quantity"};
+  std::string message = "\"" + std::string(text.substr(0, shown)) + cut + "\" is not a quantity";
+  if (text.size() <= kShownBytes && text.ends_with('B')) {
+    std::string right(text.substr(0, text.size() - 1));
+    std::erase(right, ' ');
+    if (right.ends_with('K')) right.back() = 'k';
+    if (read(right)) message += " (did you mean \"" + right + "\"?)";
+  }
+  return {ErrorCode::kInvalidInput, message};
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include "actors/planner/evaluation/allowed_domains.h"
 
 #include <algorithm>
+#include <format>
 #include <ranges>
 
 #include "actors/planner/evaluation/shared_domain.h"
@@ -372,6 +373,22 @@ std::vector<SiblingCensus> AllowedDomains::census() const {
   return all;
 }
 
+namespace {
+
+/// With fewer domains than the inverse of its share, a service stops growing for good.
+std::string share_advice(ClusterCache& cache, const SiblingRule& rule) {
+  const std::int64_t domains = std::ssize(*cache.label_domains().of(rule.level, cache.nodes()));
+  if (rule.share <= 0 || domains * rule.share >= kWholeShare) return {};
+  const std::int64_t needed = (kWholeShare + rule.share - 1) / rule.share;
+  std::string text = ". That share needs " + std::to_string(needed) + " domains, and there " +
+                     (domains == 1 ? "is 1" : "are " + std::to_string(domains));
+  if (domains < 2) return text;
+  const std::int64_t hundredths = (100 + domains - 1) / domains;
+  return text + std::format(", for which a share of 0.{:02} works", hundredths);
+}
+
+}  // namespace
+
 std::pair<Reason, std::string> AllowedDomains::obstacle() const {
   constexpr std::size_t kMostNames = 4;
   Reason reason = Reason::kTopologyFit;
@@ -391,6 +408,8 @@ std::pair<Reason, std::string> AllowedDomains::obstacle() const {
     parts.push_back(rule_text(*rule) +
                     (domains.empty() ? without_domains
                                      : (joins ? " allows only " : " rules out ") + joined(names)));
+    if (rule->kind == RuleKind::kShare && !domains.empty())
+      parts.back() += share_advice(*context_.worlds, *rule);
   }
   return {reason, "no allowed domain has room: " + joined(parts, "; ")};
 }

@@ -98,6 +98,11 @@ TEST(EngineAmount, CountsCpuInThousandthsAndTheRestInUnits) {
   }
 }
 
+TEST(Quantity, SuggestsTheSpellingWithoutBytes) {
+  EXPECT_TRUE(Quantity::parse("64GB").error().message.ends_with("(did you mean \"64G\"?)"));
+  EXPECT_TRUE(Quantity::parse("64 GiB").error().message.ends_with("(did you mean \"64Gi\"?)"));
+}
+
 TEST(Quantity, RefusesWithTheText) {
   for (const char* text :
        {"4x", "4 Gi", "1ki", "", ".", "-", "+", "1e", "1e999999999999", "10e100000"}) {
