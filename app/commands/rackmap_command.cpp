@@ -76,6 +76,8 @@ int rackmap(const RackmapFlags& flags) {
   core::EngineOptions options = engine_options(session);
   options.ignore_quota = flags.ignore_quota;
   options.now = read_now(flags.input);
+  // Only a live engine counts the pods on cordoned nodes, but it places a request in batches.
+  options.live = session.input->to_place.empty();
   core::OfflineScheduler engine(session.state(), options);
   tell_accounting(session, engine, engine.accounting(), session.input->to_place, {}, messages);
   tell_broken(session, messages);

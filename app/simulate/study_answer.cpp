@@ -22,13 +22,17 @@ std::string single_profile_answer(const std::vector<Trial>& trials) {
   const std::string first = training.samples > 0
                                 ? "the long jobs trained " + percent(training.ours) + " of the time"
                                 : percent(useful.ours) + " of the GPU-hours were useful";
-  std::int64_t left = 0;
+  std::int64_t left = 0, never = 0;
   for (const Figures& each : figures) left += each.left_waiting;
+  for (const Trial& each : trials)
+    never += std::ranges::count(each.outlooks, core::Outcome::kNever, &core::Outlook::outcome);
+  std::vector<std::string> left_out;
+  if (never > 0) left_out.push_back(with_commas(never) + " that can never fit");
+  if (left > never) left_out.push_back(with_commas(left - never) + " that still waited at the end");
   return start + first + ", and 95 % of the gangs " +
          (wait.ours < 1 ? "started at once"
                         : "waited at most " + wait.metric.value_text(wait.ours)) +
-         (left > 0 ? ", not counting " + with_commas(left) + " that still waited at the end."
-                   : ".");
+         (left_out.empty() ? "." : ", not counting " + joined_with_and(left_out) + ".");
 }
 
 /// The most telling gain and loss of one profile.

@@ -189,7 +189,7 @@ class MapWriter {
     const HostUse& use = uses_[index(host.node)];
     Json out{{"name", node_name(cluster_.nodes()[index(host.node)], HostNames::kHostnameLabel)},
              {"devices", host.devices},
-             {"used", host.in_tree ? host.devices - host.free : 0},
+             {"used", host.used()},
              {"health", kHealth.at(static_cast<std::size_t>(use.health))}};
     if (use.hold != HostUse::Hold::kNone)
       out["hold"] = kHolds.at(static_cast<std::size_t>(use.hold));
@@ -199,7 +199,14 @@ class MapWriter {
       out["origin"] = cluster_.workload(use.workload).origin.display();
       out["queue"] = use.queue.str();
     }
-    if (use.several) out["several"] = true;
+    if (use.sharers.empty()) return out;
+    out["several"] = true;
+    std::vector<std::string> origins;
+    origins.reserve(use.sharers.size());
+    for (const std::size_t each : use.sharers)
+      origins.push_back(cluster_.workload(each).origin.display());
+    std::ranges::sort(origins);
+    out["origins"] = origins;
     return out;
   }
 

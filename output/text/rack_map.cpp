@@ -92,10 +92,12 @@ class RackMap {
   char mark(const Host& host) {
     const HostUse& use = uses_[index(host.node)];
     if (use.health == HostUse::Health::kDown) return seen(kDown, "down");
-    if (use.health == HostUse::Health::kCordoned) return seen(kCordoned, "cordoned");
+    const std::int64_t used = host.used();
+    const bool shows_holder = shows_holders() && (used > 0 || use.workload != HostUse::kNobody);
+    if (use.health == HostUse::Health::kCordoned && !shows_holder)
+      return seen(kCordoned, "cordoned");
     if (!shows_holders() && use.health == HostUse::Health::kDegraded)
       return seen(kDegraded, "degraded");
-    const std::int64_t used = host.devices - host.free;
     if (by_ == MapBy::kHealth) return seen(kFree, "healthy");
     if (used == 0 && (!shows_holders() || use.workload == HostUse::kNobody)) {
       if (use.hold == HostUse::Hold::kReserved) return seen(kReserved, "reserved");
@@ -118,7 +120,7 @@ class RackMap {
       const std::string queue = use.queue.str();
       return letter_of(queue, queue.empty() ? "no queue" : queue, "other queues");
     }
-    if (use.several) return seen(kMore, "several");
+    if (!use.sharers.empty()) return seen(kMore, "several");
     return letter_of(std::to_string(use.workload), cluster_.workload(use.workload).origin.display(),
                      "other gangs");
   }

@@ -143,7 +143,7 @@ class CensusTaker {
 
   /// Gives the hosts of the leaf what is free on the leaf.
   void deal(topology::LeafId leaf) {
-    if (!view_.tree().shown(leaf)) return;  // a live tree keeps unusable nodes
+    if (!view_.tree().shown(leaf)) return count_draining(leaf);
     const topology::CellId cell = view_.cells()[index(leaf)];
     std::int64_t free = free_amount(cluster_, cell, census_.device);
     const bool is_excluded = filter_ != nullptr && filter_->verdict[index(leaf)] != 0;
@@ -161,6 +161,16 @@ class CensusTaker {
         host.room = built > 0 && host.free >= built ? std::min<std::int64_t>(room, 1) : 0;
       }
       room -= host.room;
+    }
+  }
+
+  /// A live tree keeps an unusable node as a hidden leaf.
+  void count_draining(topology::LeafId leaf) {
+    for (const topology::NodeId node : view_.tree().nodes(leaf)) {
+      if (!nodes_[index(node)].ready || census_.host_of[index(node)] == SIZE_MAX) continue;
+      Host& host = host_of(node);
+      const std::int64_t free = free_amount(cluster_, view_.cells()[index(leaf)], census_.device);
+      host.draining = host.devices - std::min(free, host.devices);
     }
   }
 
@@ -249,6 +259,7 @@ class CensusTaker {
   }
 
   static void add(const Host& host, int sign, Domain& domain) {
+    domain.devices += sign * host.draining;
     if (!host.in_tree) return;
     domain.usable += sign;
     domain.devices += sign * host.devices;
@@ -458,7 +469,10 @@ std::vector<HostUse> host_uses(const core::ClusterView& cluster) {
     for (const topology::NodeId node : cells.nodes(holding.cell)) {
       HostUse& use = uses[index(node)];
       const bool is_first = use.workload == HostUse::kNobody;
-      use.several = use.several || (!is_first && use.workload != holding.workload);
+      if (!is_first && use.sharers.empty() && use.workload != holding.workload)
+        use.sharers.push_back(use.workload);
+      if (!use.sharers.empty() && !std::ranges::contains(use.sharers, holding.workload))
+        use.sharers.push_back(holding.workload);
       // A shared host counts for one queue, which must not depend on the order of the holdings.
       if (is_first || queue.view() < use.queue.view()) {
         use.workload = holding.workload;

@@ -37,6 +37,9 @@ struct Host {
   bool in_tree = false;
   std::int64_t devices = 0, free = 0;  // of Census::device
   std::int64_t room = 0;               // pods of the shape that fit now
+  std::int64_t draining = 0;           // The host is cordoned, and pods still use so many devices.
+
+  std::int64_t used() const { return in_tree ? devices - free : draining; }
 };
 
 /// Segments of 16, 8, 4 and 1 hosts that can start (each host taking one pod of the shape).
@@ -47,6 +50,7 @@ struct Domain {
   std::string name;                    // as people see it
   std::string short_name = {};         // Tables and the page show this.
   std::vector<std::size_t> hosts;      // positions in Census::hosts, by host name
+  /// `devices` has those of the usable hosts, and those that are in use on cordoned hosts.
   std::int64_t usable = 0, devices = 0, free = 0, whole = 0;
   std::array<std::int64_t, 4> starts = {};
 };
@@ -94,8 +98,8 @@ struct HostUse {
 
   Health health = Health::kHealthy;
   Hold hold = Hold::kNone;
-  std::size_t workload = kNobody;  // one that holds it, as Decision::workload
-  bool several = false;
+  std::size_t workload = kNobody;         // one that holds it, as Decision::workload
+  std::vector<std::size_t> sharers = {};  // If several workloads hold it, these are all of them.
   /// This is the queue of that workload. It names the LocalQueue if those compete by past use.
   topology::Symbol queue = {};
 };

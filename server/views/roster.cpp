@@ -29,10 +29,9 @@ Roster::Roster(ClusterState state, const Summaries& reasons, const QueuePosition
       row.turn = found->second;
     row.words = workload.namespace_name;
     for (const std::string& each :
-         {workload.origin.display(), workload.queue, row.result, row.reason})
+         {workload.origin.display(), workload.queue, gang->cluster_queue, row.result, row.reason})
       row.words.append(1, '/').append(each);
     row.words = lower_case(row.words);
-    ++results_[row.result];
   }
 }
 
@@ -108,10 +107,12 @@ api::Answer<nlohmann::ordered_json> Roster::workloads(const RosterQuery& query) 
   const std::vector words(std::istream_iterator<std::string>(search), {});
   if (words.size() > kMostWords) return api::refuse(400, "search may have at most 16 words");
   std::vector<const Row*> found;
+  std::map<std::string_view, std::int64_t> results;
   for (const Row& row : rows_) {
+    if (!query.queue.empty() && row.gang->cluster_queue != query.queue) continue;
+    ++results[row.result];
     if ((query.key.empty() || row.key == query.key) &&
         (query.result.empty() || row.result == query.result) &&
-        (query.queue.empty() || row.gang->cluster_queue == query.queue) &&
         std::all_of(words.begin(), words.end(), [&](const std::string& word) {
           return row.words.find(word) != std::string::npos ||
                  row.key.find(word) != std::string::npos;
@@ -129,7 +130,7 @@ api::Answer<nlohmann::ordered_json> Roster::workloads(const RosterQuery& query) 
   for (std::size_t i = begin; i < end; ++i) items.push_back(item_of(*found[i]));
   if (!query.key.empty() && end > begin) items[0]["hosts"] = api::places_of(*found[begin]->gang);
   return nlohmann::ordered_json{
-      {"results", results_}, {"matched", found.size()}, {"items", std::move(items)}};
+      {"results", results}, {"matched", found.size()}, {"items", std::move(items)}};
 }
 
 }  // namespace tessera::server

@@ -42,8 +42,7 @@ class Roster {
   static nlohmann::ordered_json item_of(const Row& row);
 
   ClusterState state_;
-  std::vector<Row> rows_;                        // by namespace and name
-  std::map<std::string, std::int64_t> results_;  // how many have each
+  std::vector<Row> rows_;  // by namespace and name
 };
 
 }  // namespace tessera::server

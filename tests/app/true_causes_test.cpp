@@ -230,7 +230,7 @@ TEST_F(TrueCauses, AGangThatNeverFitsIsNoDemandAndTheReportOpensWithItsAnswer) {
   EXPECT_EQ(hours["idleNoDemand"], 8);
   EXPECT_EQ(hours["idleTooFew"], 0);
   const std::string page = read_file(scratch.path("r.html"));
-  EXPECT_LT(page.find("not counting 1 that still waited"), page.find("<canvas"));
+  EXPECT_LT(page.find("not counting 1 that can never fit"), page.find("<canvas"));
   EXPECT_LT(page.find("<canvas"), page.find("<pre>tessera simulate"));
 }
 

@@ -106,6 +106,58 @@ class Page(unittest.TestCase):
         self.press(Keys.ENTER)
         self.shows("gb-r02-n[01-", ".facts")
 
+    def test_a_cordoned_rack_shows_the_jobs_that_still_run(self):
+        self.serve().run("apply", "-f", "-", text=tessera("generate", "cluster", "--racks", "1"))
+        self.server.apply(job("train", 17))
+        self.server.run("cordon", "rack/nvl-00000")
+        self.assertEqual(self.assert_map_agrees("gang"), 17 * "a" + "-")
+        self.assertEqual(texts(self.browser, ".figures dd")[0], "68 of 68")
+        self.assertEqual(len(texts(self.browser, ".hosts .unhealthy")), 17)
+        self.server.run("delete", "job", "train", "-n", "ml")
+        until(lambda: texts(self.browser, ".figures dd")[0] == "0 of 0")
+
+    def test_a_shared_host_names_all_its_jobs(self):
+        self.serve().run("apply", "-f", "-", text=tessera("generate", "cluster", "--racks", "1"))
+        self.server.apply(*(job(name, 1, gpus=1) for name in "abcd"))
+        self.open("racks")
+        selector = ".host[aria-label*='held by job/a, job/b, job/c, job/d']"
+        until(lambda: self.browser.find_elements(By.CSS_SELECTOR, selector))
+
+    def test_the_search_and_the_links_keep_the_flavor(self):
+        cluster = tessera("generate", "cluster", "--racks", "2", "--queues", "1")
+        self.serve().run("apply", "-f", "-", text=cluster)
+        head = {"apiVersion": "kueue.x-k8s.io/v1beta2", "kind": "ResourceFlavor"}
+        for name, rack in (("a", "nvl-00000"), ("b", "nvl-00001")):
+            spec = {"nodeLabels": {RACK: rack}, "topologyName": "nvl"}
+            self.server.apply(head | {"metadata": {"name": name}, "spec": spec})
+        self.server.run("cordon", "gb-r00001-n03")
+        self.open("racks?flavor=b&unhealthy=true")
+        self.click("nvl-00001")
+        until(lambda: "flavor=b&search=gb-r00001-n03" in self.browser.current_url)
+        self.open("racks?flavor=b")
+        until(lambda: texts(self.browser, ".rack > :first-child") == ["nvl-00001"])
+        self.browser.find_element(By.CSS_SELECTOR, "[type=search]").send_keys("r00001")
+        until(lambda: "flavor=b&search=r00001" in self.browser.current_url)
+
+    def test_a_queue_has_its_own_counts_and_can_be_searched_for(self):
+        cluster = tessera("generate", "cluster", "--racks", "2", "--queues", "2")
+        self.serve().run("apply", "-f", "-", text=cluster)
+        teams = [
+            each for each in map(json.loads, cluster.splitlines()) if "ClusterQueue" in each["kind"]
+        ]
+        head = {"apiVersion": "kueue.x-k8s.io/v1beta2", "kind": "LocalQueue"}
+        for name, team in zip(("one", "two"), teams, strict=True):
+            spec = {"clusterQueue": team["metadata"]["name"]}
+            self.server.apply(head | {"metadata": {"name": name, "namespace": "ml"}, "spec": spec})
+            self.server.apply(job(f"{name}-runs", 18, name))
+        self.server.apply(job("one-waits", 18, "one"), job("two-waits", 18, "two"))
+        first = teams[0]["metadata"]["name"]
+        self.open(f"workloads?queue={first}")
+        self.click("Waits 1")
+        until(lambda: texts(self.browser, "td a") == ["job/one-waits"])
+        self.open(f"workloads?search={first}")
+        until(lambda: texts(self.browser, "td a") == ["job/one-waits", "job/one-runs"])
+
     def test_a_large_cluster_opens_at_block_level(self):
         self.serve().run("apply", "-f", "-", text=tessera("generate", "cluster", "--racks", "160"))
         self.open("racks")

@@ -41,6 +41,9 @@ export function address(view, changes = {}, kept = undefined) {
   return `#/${view}${query && "?"}${query}`;
 }
 
+/** @type {() => URLSearchParams} */
+export const currentParameters = () => new URLSearchParams(/\?(.*)$/.exec(location.hash)?.[1]);
+
 /** @type {(href: string, text: string) => HTMLElement} */
 export const link = (href, text) => element("a", { href, "data-focus": `${href} ${text}` }, text);
 

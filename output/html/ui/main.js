@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Start here. Reads the view that the address names about once a second, and draws it when it has changed.
-import { byId, fill } from "./dom.js";
+import { byId, currentParameters, fill } from "./dom.js";
 import { queues } from "./queues.js";
 import { racks } from "./racks.js";
 import { get, TOKEN } from "./requests.js";
@@ -15,10 +15,10 @@ const FRESH_MS = 30000;
 /** What is on the page. A new address gets a new one, which ends the requests for the last. */
 class Visit {
   constructor() {
-    const [, name, query] = /^#\/(\w+)\??(.*)$/.exec(location.hash) ?? [];
+    const [, name] = /^#\/(\w+)/.exec(location.hash) ?? [];
     this.name = VIEWS.has(name) ? name : "racks";
     this.view = /** @type {View} */ (VIEWS.get(this.name));
-    this.parameters = new URLSearchParams(query);
+    this.parameters = currentParameters();
     this.drawn = "";
     this.seq = 0;
     this.readAt = 0;
@@ -123,7 +123,9 @@ function open() {
     else tab.removeAttribute("aria-current");
   }
   if (name !== last?.name) fill(byId("view"));
-  if (name !== last?.name || !byId("controls").contains(document.activeElement)) fill(byId("controls"), view.controls?.(parameters));
+  const focused = document.activeElement;
+  const isTyping = focused instanceof HTMLInputElement && byId("controls").contains(focused) && focused.value === (parameters.get("search") ?? "");
+  if (name !== last?.name || !isTyping) fill(byId("controls"), view.controls?.(parameters));
   void visit.follow();
 }
 

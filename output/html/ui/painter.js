@@ -66,7 +66,7 @@ export class Painter {
   lookOf(host) {
     const { health, hold, used, workload } = host;
     const showsHolders = this.by === "gang" || this.by === "queue";
-    if (health !== "Healthy" && (health !== "Degraded" || !showsHolders)) {
+    if (health === "Down" || (health !== "Healthy" && !(showsHolders && (workload || used > 0 || health === "Degraded")))) {
       return { mark: BROKEN[health], kind: "broken", meaning: health.toLowerCase() };
     }
     if (this.by === "health") return { mark: ".", kind: "", meaning: "healthy" };
@@ -75,10 +75,10 @@ export class Painter {
   }
 
   /** @type {(host: Host) => string} */
-  describe({ name, used, devices, health, hold, reservedFor, workload = "", origin, queue, several }) {
+  describe({ name, used, devices, health, hold, reservedFor, workload = "", origin, origins, queue }) {
     const parts = [
       `${used} of ${devices} ${this.unit} in use`,
-      origin && `held by ${origin}${queue ? ` of queue ${queue}` : ""}${several ? " and others" : ""}`,
+      origins ? `held by ${origins.join(", ")}` : origin && `held by ${origin}${queue ? ` of queue ${queue}` : ""}`,
       this.repairs.has(workload) && `which is ${this.repairs.get(workload)}`,
       health !== "Healthy" && health.toLowerCase(),
       hold && HELD[hold][1] + (reservedFor ? ` for ${reservedFor}` : ""),
@@ -95,7 +95,9 @@ export class Painter {
     if (repair) this.others.set(repair, { mark: "\u00a0", kind: repair, meaning: `of a ${repair} gang` });
     const reserved = host.hold === "Reserved" && this.by !== "health";
     if (reserved && host.used > 0) this.others.set("later", { mark: "\u00a0", kind: "reserved", meaning: "in use, and reserved" });
-    const made = cell(look, `${repair} ${reserved ? "reserved" : ""}`);
+    const unhealthy = host.health !== "Healthy" && look.kind !== "broken";
+    if (unhealthy) this.others.set("unhealthy", { mark: "\u00a0", kind: "unhealthy", meaning: "cordoned or degraded" });
+    const made = cell(look, `${repair} ${reserved ? "reserved" : ""} ${unhealthy ? "unhealthy" : ""}`);
     if (gang) made.setAttribute("href", address("workload", { workload: gang }));
     else made.setAttribute("role", "img");
     Object.assign(made.dataset, { focus: `host ${host.name}`, gang: gang ?? "", holder: host.reservedFor ?? "" });
@@ -115,9 +117,10 @@ export class Painter {
   /** Returns a bar that divides the hosts of a domain among the queues.
    * @type {(domain: Domain) => HTMLElement} */
   queueBar({ queues = {}, usableHosts }) {
+    const whole = Math.max(1, usableHosts, Object.values(queues).reduce((a, b) => a + b, 0));
     return element("span", { class: "meter shares" }, ...Object.entries(queues).map(([name, hosts]) => {
       const part = element("span", { title: `${name}: ${counted(hosts, "host")}` });
-      Object.assign(part.style, { width: `${(100 * hosts) / Math.max(1, usableHosts)}%`, background: this.queues.get(name)?.color });
+      Object.assign(part.style, { width: `${(100 * hosts) / whole}%`, background: this.queues.get(name)?.color });
       return part;
     }));
   }

@@ -123,7 +123,7 @@ export const queues = {
     const demand = (queue) => gpus(queue, "used") + queue.waitingGpus;
     const busiest = items.filter(isLeaf).sort((a, b) => demand(b) - demand(a)).slice(0, MOST_BARS);
     const columns = ["Name", "Kind", "GPU quota", "GPUs used", "", "Borrowed", "Admitted", "Waiting", "GPUs waiting", "By resource"]
-      .map((head) => ({ head, number: /GPU|Borrowed|Admitted/.test(head), minor: !/Name|GPU/.test(head) }));
+      .map((head) => ({ head, number: /GPU|Borrowed|Admitted/.test(head), minor: !/Name|quota|used|Borrowed|^Waiting/.test(head) }));
     const canvas = element("canvas", { role: "img", "aria-label": "GPUs by queue, as in the table" });
     const frame = element("div", {}, canvas);
     frame.style.height = `${6 + 1.8 * busiest.length}rem`;

@@ -1,12 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // The map of the racks, with its figures and controls.
-import { address, byId, choices, count, counted, definitions, element, fill, link, localTime, meter, table, workloadLink } from "./dom.js";
+import { address, byId, choices, count, counted, currentParameters, definitions, element, fill, link, localTime, meter, table, workloadLink } from "./dom.js";
 import { Painter } from "./painter.js";
 
 const MOST_REPAIRS = 5;
 
 /** @type {(data: ClusterMap, parameters: URLSearchParams) => string} */
 const coloring = ({ queues = [] }, parameters) => parameters.get("by") ?? (queues.length > 1 ? "queue" : "use");
+
+/** Returns the parameters that a search keeps.
+ * @type {(parameters: URLSearchParams) => URLSearchParams} */
+const looks = (parameters) => new URLSearchParams([...parameters].filter(([name]) => ["by", "flavor"].includes(name)));
+
+/** @type {(start: string, basis: string) => string} */
+function startText(start, basis) {
+  if (basis === "Guess") return "Its start is unknown, because it waits for jobs without a time limit.";
+  return Date.parse(start) < Date.now() ? "Its start is overdue." : `Its estimated start is ${localTime(start)}.`;
+}
 
 /** @type {(domain: Domain, level: string, painter: Painter, parameters: URLSearchParams) => HTMLElement} */
 function tile(domain, level, painter, parameters) {
@@ -83,12 +93,15 @@ function domains(data, parameters, unit) {
 }
 
 /** @type {(data: ClusterMap, parameters: URLSearchParams) => HTMLElement} */
+const flavorChoices = (data, parameters) => choices("Flavor", data.flavors.map((flavor) =>
+  ({ text: flavor, href: address("racks", { flavor, level: "", domain: "", workload: "" }, parameters), chosen: flavor === data.flavor })));
+
+/** @type {(data: ClusterMap, parameters: URLSearchParams) => HTMLElement} */
 function switches(data, parameters) {
   const by = coloring(data, parameters);
   const withHosts = data.domains.some(({ hosts }) => hosts);
   const colors = (withHosts ? ["use", "queue", "gang", "health"] : ["use", "queue"]).map((each) =>
     ({ text: each, href: address("racks", { by: each }, parameters), chosen: each === by }));
-  const flavors = data.flavors.map((flavor) => ({ text: flavor, href: address("racks", { flavor, by }), chosen: flavor === data.flavor }));
   const orders = ["name", "free"].map((order) =>
     ({ text: order, href: address("racks", { order }, parameters), chosen: order === (parameters.get("order") ?? "name") }));
   const whole = address("racks", { level: "", domain: "", workload: "", unhealthy: "" }, parameters);
@@ -96,7 +109,7 @@ function switches(data, parameters) {
     choices("Color by", colors),
     !withHosts && choices("Order by", orders),
     !withHosts && `Open a ${data.level} to see its hosts.`,
-    flavors.length > 1 && choices("Flavor", flavors),
+    data.flavors.length > 1 && flavorChoices(data, parameters),
     ["domain", "workload", "unhealthy"].some((each) => parameters.has(each)) && link(whole, "Show the whole cluster"));
 }
 
@@ -117,7 +130,7 @@ export const racks = {
     : parameters.has("workload") ? `Racks of ${parameters.get("workload")}` : parameters.has("unhealthy") ? "Racks with unhealthy hosts" : "Racks",
   controls(parameters) {
     const input = element("input", { type: "search", placeholder: "Host or rack", value: parameters.get("search") ?? "" });
-    input.addEventListener("input", () => location.replace(address("racks", { search: input.value, by: parameters.get("by") ?? "" })));
+    input.addEventListener("input", () => location.replace(address("racks", { search: input.value }, looks(currentParameters()))));
     return element("label", { class: "beside" }, "Search", input);
   },
   draw(data, parameters, into) {
@@ -126,8 +139,8 @@ export const racks = {
     if (!totals || totals.hosts === 0) {
       const why = parameters.has("workload") ? "This workload has no hosts."
         : parameters.has("search") ? "No host or rack has such a name."
-        : unhealthy ? "All hosts are healthy." : "The server has no nodes in a topology yet.";
-      return fill(into, title, element("p", {}, why));
+        : unhealthy ? `All hosts${data.flavors.length > 1 ? ` of the flavor ${data.flavor}` : ""} are healthy.` : "The server has no nodes in a topology yet.";
+      return fill(into, title, element("p", {}, why), data.flavors.length > 1 && flavorChoices(data, parameters));
     }
     const unit = data.device === "pods" ? "pods" : "GPUs";
     const broken = data.domains.reduce((sum, each) => sum + each.unhealthyHosts, 0);
@@ -144,12 +157,12 @@ export const racks = {
       ]),
       ...reservations.map(({ workload, origin, start, basis }) => element("p", {},
         link(address("racks", { workload }), "Hosts are reserved"), " for ", workloadLink(workload, origin),
-        basis === "Guess" ? ". Its start is unknown, because it waits for jobs without a time limit." : `, to start by ${localTime(start)}.`)),
+        `. ${startText(start, basis)}`)),
       ...repairLines(data.repairs),
       hostsOutside > 0 && element("p", { class: "faint" }, `Not on the map, for lack of a level's label: ${counted(hostsOutside, "host")}.`),
       switches(data, parameters),
       unhealthy && table([{ head: "Host" }, { head: "Rack" }, { head: "Health" }, { head: "Workload" }], unhealthy.map((host) =>
-        [host.name, link(address("racks", { search: host.name }), host.rack), host.health, host.workload && workloadLink(host.workload, host.origin)])),
+        [host.name, link(address("racks", { search: host.name }, looks(parameters)), host.rack), host.health, host.workload && workloadLink(host.workload, host.origin)])),
       domains(data, parameters, unit));
     if (document.getElementById("pointed")) point(/** @type {HTMLElement} */ (into.lastElementChild), into.querySelector("[data-gang]:hover"));
   },

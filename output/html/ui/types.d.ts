@@ -7,7 +7,7 @@ interface Host {
   name: string; devices: number; used: number;
   health: "Healthy" | "Degraded" | "Cordoned" | "Down";
   hold?: "Reserved" | "Spare" | "Exclusive"; reservedFor?: string;
-  workload?: string; origin?: string; queue?: string; several?: boolean;
+  workload?: string; origin?: string; origins?: string[]; queue?: string; several?: boolean;
 }
 interface Figures { usableHosts: number; devices: number; free: number; segments: number[] }
 interface Domain extends Figures {

@@ -17,8 +17,18 @@ const COLUMNS = [
   { head: "GPUs", sort: "gpus", number: true, cell: (item) => count(item.gpus) },
   { head: "Priority", sort: "priority", number: true, cell: (item) => String(item.priority) },
   { head: "Waited", sort: "waited", number: true, cell: waited },
-  { head: "Starts by", cell: (item) => (item.startBasis === "Guess" ? "unknown" : localTime(item.startsAt)) },
+  { head: "Estimated start", cell: estimatedStart },
 ];
+
+/** @type {(item: Workload) => string} */
+function estimatedStart({ startsAt, startBasis }) {
+  if (startBasis === "Guess") return "unknown";
+  return startsAt && Date.parse(startsAt) < Date.now() ? "overdue" : localTime(startsAt);
+}
+
+/** Explanations have their times in UTC.
+ * @type {(sentence: string) => string} */
+const withLocalTimes = (sentence) => sentence.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/g, (time) => localTime(time));
 
 /** @type {(item: Workload) => Node | string} */
 function position({ position: turn, queueLength = 0, clusterQueue, result: state }) {
@@ -45,7 +55,7 @@ function result(item) {
 function heads(columns, parameters) {
   const descending = parameters.get("descending") === "true";
   return columns.map(({ head, sort, number }) => {
-    const minor = !["Workload", "Result", "Reason"].includes(head);
+    const minor = !["Workload", "Namespace", "Result", "Reason"].includes(head);
     if (!sort) return { head, number, minor };
     const chosen = (parameters.get("sort") ?? "position") === sort;
     const href = address("workloads", { sort, descending: chosen && !descending ? "true" : "", offset: "" }, parameters);
@@ -68,7 +78,7 @@ export const workloads = {
   draw({ results, matched, items }, parameters, into) {
     const filters = [["", Object.values(results).reduce((a, b) => a + b, 0)], ...Object.entries(results)].map(([name, number]) => ({
       text: `${name || "All"} ${count(Number(number))}`,
-      href: address("workloads", { result: String(name), queue: "", offset: "" }, parameters),
+      href: address("workloads", { result: String(name), offset: "" }, parameters),
       chosen: (parameters.get("result") ?? "") === name,
     }));
     const columns = items.some(({ startsAt }) => startsAt) ? COLUMNS : COLUMNS.slice(0, -1);
@@ -77,7 +87,8 @@ export const workloads = {
     const page = (text, first) =>
       element("a", { href: address("workloads", { offset: String(first || "") }, parameters), "data-focus": text }, text);
     fill(into,
-      element("div", { class: "bar" }, choices("Result", filters)),
+      element("div", { class: "bar" }, choices("Result", filters),
+        parameters.has("queue") && link(address("workloads", { queue: "", offset: "" }, parameters), "Show all queues")),
       items.length > 0 && element("div", { class: "listing" },
         table(heads(columns, parameters), items.map((item) => columns.map(({ cell }) => cell(item))))),
       element("div", { class: "bar" },
@@ -117,7 +128,7 @@ function explained(explanation) {
     ...(blockedByCount > MOST_BLOCKERS ? [[`and ${count(blockedByCount - MOST_BLOCKERS)} more`]] : []),
   ];
   return [
-    sentences.summary && section("Why it waits", ...sentences.summary.map((each) => element("p", {}, each))),
+    sentences.summary && section("Why it waits", ...sentences.summary.map((each) => element("p", {}, withLocalTimes(each)))),
     section("What it asks for", list(sentences.asks.map((each) => [each]))),
     levels.length > 0 && section("What each level needs and has", levelTable(explanation)),
     inTheWay.length > 0 && section("Who is in the way", list(inTheWay)),
@@ -140,7 +151,7 @@ export const workload = {
       definitions("facts", [
         ["Result", result(item)],
         ["Reason", item.reason],
-        ["Position", item.position !== undefined && `${count(item.position)} of ${count(item.queueLength ?? 0)} in its queue`],
+        ["Position", item.position !== undefined && item.result !== "Never" && `${count(item.position)} of ${count(item.queueLength ?? 0)} in its queue`],
         ["Detail", !item.explanation && item.message],
         ["Queue", item.queue !== item.clusterQueue && item.queue],
         [item.queue && item.queue !== item.clusterQueue ? "ClusterQueue" : "Queue",
