@@ -318,7 +318,10 @@ class Ways {
       if (at < room.leaves.size() && room.leaves[at].domains[k] == room.leaves[at - 1].domains[k]) {
         continue;
       }
-      if (in_domain[k] % room.layers[k].size != 0) return false;
+      // The domain with a smaller last slice leaves only whole slices to the others.
+      const std::int64_t size = room.layers[k].size;
+      const bool has_last = left % size == 0 && !planner_.cuts_remainders();
+      if (in_domain[k] % size != 0 && !has_last) return false;
       in_domain[k] = 0;
     }
     if (left == 0 && std::all_of(in_domain.begin(), in_domain.end(),

@@ -7,8 +7,8 @@
 #include <array>
 #include <format>
 
-#include "ingest/fields/field_text.h"
 #include "ingest/fields/timestamp.h"
+#include "topology/text/wording.h"
 
 namespace tessera::ingest {
 namespace {

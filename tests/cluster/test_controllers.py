@@ -325,7 +325,7 @@ class OtherKinds(ControllerCase):
         self.start(grove.reconcile_clique_sets)
         self.running(self.add(GROVE, "PodCliqueSet", "serve", spec=self.cliques("gate")), 4)
         base = by_name(self.api, POD_GANGS, "PodGang", self.namespace)["serve-0"]
-        self.assertRegex(self.event(base, "Bypassed")["note"], "tessera.dev/gang.*kai-scheduler")
+        self.assertRegex(self.event(base, "Bypassed")["note"], "tessera.dev/gang.*addGate")
         self.gang(base, "Admitted", "Bypassed")
 
     def test_grove_replaces_pods_with_larger_ones(self):

@@ -58,7 +58,7 @@ TEST(TraceTable, AFaultNamesItsLineAndItsCause) {
       {"0,1,1\n", "t.csv:1: there is no header"},
       {head + "03/04/2026,1,1",
        "t.csv:2: time: \"03/04/2026\" may have the day or the month first"},
-      {head + "14/03/2026,1,1\n03/15/2026,1,1",
+      {head + "14/03/2026,1,0\n03/15/2026,1,1",
        "t.csv:3: time: \"03/15/2026\" has the month first"},
       {head + "0,01:30,1", "or a duration such as 01:30:00"},
       {head + "\n0,1,5,1",
