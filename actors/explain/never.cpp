@@ -141,6 +141,15 @@ bool awaits_counters(const Workload& workload, std::span<const topology::NodeRec
   return false;
 }
 
+/// A gang with a smaller last slice is searched as a tree, but its flavors follow the order of its
+/// pod sets. The search through other ways knows no balance.
+bool has_other_orders(const Workload& workload) {
+  const auto is_balanced = [](const solver::PodSet& each) {
+    return each.topology.balance.has_value();
+  };
+  return !workload.gang.is_tree() && std::ranges::none_of(workload.gang.pod_sets, is_balanced);
+}
+
 bool searched_as_tree(const Workload& workload, const Attempt& attempt) {
   return workload.gang.is_tree() ||
          (attempt.refusal() && solver::is_of_tree(attempt.refusal()->obstacle));
@@ -284,7 +293,7 @@ Judge::BestCase& Judge::best_case(const Workload& workload, const PlanQueue& que
   if (best.fits) return best;
   if (searched_as_tree(workload, best.attempt)) {
     best.fits = tree_may_fit(best.attempt) || has_running_pods(workload);
-    return best;
+    if (best.fits || !has_other_orders(workload)) return best;
   }
   const OtherOrder other =
       another_order(*planner_, flavors_, workload, queue, worlds_->healthy(), ever());
@@ -297,12 +306,13 @@ bool Judge::fits_empty(const Workload& workload, const PlanQueue& queue, BestCas
   if (!worlds_->any_node_broken()) return best.fits;
   if (!best.fits_empty) {
     const Attempt attempt = planner_->evaluate(workload, queue, worlds_->empty(), ever());
-    best.fits_empty =
-        attempt.placed ||
-        (searched_as_tree(workload, attempt)
-             ? tree_may_fit(attempt) || (has_running_pods(workload) && !best.attempt.placed)
-             : another_order(*planner_, flavors_, workload, queue, worlds_->empty(), ever()) ==
-                   OtherOrder::kMayFit);
+    const bool as_tree = searched_as_tree(workload, attempt);
+    best.fits_empty = attempt.placed ||
+                      (as_tree && (tree_may_fit(attempt) ||
+                                   (has_running_pods(workload) && !best.attempt.placed))) ||
+                      ((!as_tree || has_other_orders(workload)) &&
+                       another_order(*planner_, flavors_, workload, queue, worlds_->empty(),
+                                     ever()) == OtherOrder::kMayFit);
   }
   return *best.fits_empty;
 }
