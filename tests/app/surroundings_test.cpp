@@ -67,7 +67,7 @@ TEST_F(SlurmSite, AHistoryOfAnotherFormIsToldWhatWorks) {
                     row = "1|1767225600|1767225600|1767229200|1|cpu=8,";
   EXPECT_THAT(errors("a.txt", head + row + "node=1\n"), HasSubstr("AccountingStorageTRES"));
   EXPECT_THAT(errors("a.txt", head + row + "gres/gpu=4\n"), Not(HasSubstr("AccountingStorage")));
-  EXPECT_THAT(errors("a.txt", "JobID;Start;End\n1;2;3\n"), HasSubstr("sacct -"));
+  EXPECT_THAT(errors("a.txt", "JobID Start End\n1 2 3\n"), HasSubstr("sacct -"));
   EXPECT_THAT(errors("a.json", R"({"jobs": [{"job_id": 7, "time": {}}]})"), HasSubstr("sacct -"));
   EXPECT_THAT(errors("a.yaml", "classes: []\n"), HasSubstr("--mix"));
 }

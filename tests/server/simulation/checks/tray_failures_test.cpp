@@ -205,7 +205,7 @@ struct UnboundRank : DeadTray {
 };
 
 TEST_F(UnboundRank, CostsAJobSetOneRestartAndNotItsRacks) {
-  cordon_its_tray({{"status", {{"restarts", 999}}}});
+  cordon_its_tray({{"status", {{"restarts", 999}, {"restartsCountTowardsMax", 999}}}});
   EXPECT_THAT(running("train"), SizeIs(Trays::kRanks));
   EXPECT_THAT(events("train"), Not(HasSubstr("BindTimeout")));
 }
@@ -223,9 +223,10 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         R"({"spec": {"failurePolicy": null}})",
         R"({"spec": {"failurePolicy": {"rules": [{"name": "fail", "action": "FailJobSet"}]}}})",
-        R"({"status": {"restarts": 1000}})",
+        R"({"status": {"restarts": 1000, "restartsCountTowardsMax": 1000}})",
         R"({"status": {"currentInPlaceRestartAttempt": 1000}})",
-        R"({"status": {"restarts": 998, "replicatedJobsStatus": [{"jobRestarts": [1, 1]}]}})"));
+        R"({"status": {"restarts": 998, "restartsCountTowardsMax": 998, "replicatedJobsStatus": [
+             {"jobRestarts": [1, 1], "jobRestartsCountTowardsMax": [1, 1]}]}})"));
 
 TEST_F(DeadTray, AnInitializerThatReturnsWhileNobodyLeadsGetsItsSlot) {
   train({Trays::Kind::kJobSetWithInitializers, Trays::Room::kOtherRack, Trays::Right::kReclaims,
