@@ -205,7 +205,7 @@ class Tutorial(ManualCase):
     def test_a_tuned_profile_is_reloaded(self):
         self.shell.env["TESSERA_SERVER"] = f"127.0.0.1:{self.shell.port}"
         self.manual("tessera generate cluster --racks 24")
-        self.manual("tessera generate trace -C /tmp/", {"72000": "24000"})
+        self.manual("tessera generate trace -C /tmp/", {"72000": "48000"})
         self.manual("tessera config view >")
         self.background("tessera serve --config /tmp/", self.on_our_port())
         self.await_server()
